@@ -3,6 +3,7 @@
 -- They do not depend on the session's settings or on the major version, from PostgreSQL 12 on.
 --
 --   -v changing=REGEX  leaves out the contents of the tables and sequences whose whole name matches
+--   -v ignored=REGEX   leaves out the databases and roles whose whole name matches
 --
 -- It always leaves out what a correct operation may change: Regent's own objects, the rows of
 -- unlogged tables, the paths of tablespaces, and the versions and members of extensions.
@@ -11,6 +12,8 @@
 \pset format unaligned
 \pset tuples_only on
 \if :{?changing} \else \set changing '' \endif
+\if :{?ignored} \else \set ignored '' \endif
+\set ignored '^(' :ignored ')$'
 \set own '^(pg_|regent$|regent_|information_schema$)'
 
 SELECT $$
@@ -31,7 +34,7 @@ $$ AS grants \gset
 
 SELECT 'role', rolname, rolsuper, rolinherit, rolcreaterole, rolcreatedb, rolcanlogin, rolreplication,
     rolbypassrls, rolconnlimit, rolvaliduntil, md5(rolpassword), shobj_description(oid, 'pg_authid')
-  FROM pg_authid WHERE rolname !~ :'own';
+  FROM pg_authid WHERE rolname !~ :'own' AND rolname !~ :'ignored';
 SELECT 'member', member::regrole, roleid::regrole, admin_option
   FROM pg_auth_members WHERE member::regrole::text !~ :'own';
 SELECT 'setting', datname, setrole::regrole, unnest(setconfig)
@@ -43,7 +46,7 @@ SELECT 'database', datname, datdba::regrole, pg_encoding_to_char(encoding), datc
     datistemplate, datallowconn, datconnlimit, spcname, :grants, shobj_description(d.oid, 'pg_database')
   FROM pg_database d JOIN pg_tablespace t ON t.oid = dattablespace,
     coalesce(datacl, acldefault('d', datdba)) acl
-  WHERE datname <> 'template0';
+  WHERE datname <> 'template0' AND datname !~ :'ignored';
 
 SELECT $$
   WITH schemas AS (SELECT * FROM pg_namespace WHERE nspname !~ :'own'),
@@ -118,5 +121,5 @@ $$ AS describe_database \gset
 -- psql has no loops, but it runs the commands that a variable contains.
 SELECT string_agg(format('\connect -reuse-previous=on ''dbname=%s'' \\ :pin_settings :describe_database',
     regexp_replace(datname, '([ ''\\])', '\\\\\\\1', 'g')), ' ') AS describe_all
-  FROM pg_database WHERE datallowconn \gset
+  FROM pg_database WHERE datallowconn AND datname !~ :'ignored' \gset
 :describe_all

@@ -29,7 +29,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -142,18 +141,6 @@ class DemoClusterTest {
     assertPassed("old-primary-by-hand");
   }
 
-  /**
-   * Kills a different node at each step. {@code ./regent demo --drill --only killed-at-step} runs
-   * every combination.
-   */
-  @Test
-  @Tag("crashes")
-  void survivesTheLossOfANodeAtEachStepOfAFailover() {
-    List<Fault> all = Faults.steps();
-    assertPassed(
-        IntStream.range(0, all.size() / 3).mapToObj(step -> all.get(3 * step + step % 3)).toList());
-  }
-
   /** With {@code -Dregent.pictures=DIRECTORY}, this test takes the manual's screenshots. */
   @Test
   void thePageShowsWhatHappensAndHandsOverByAClick(@TempDir Path directory) throws Exception {
@@ -200,10 +187,7 @@ class DemoClusterTest {
   }
 
   private void assertPassed(String fault) {
-    assertPassed(Faults.named(List.of(fault)));
-  }
-
-  private void assertPassed(List<Fault> faults) {
+    List<Fault> faults = Faults.named(List.of(fault));
     List<DrillResult> results = drills.run(faults, 1);
     assertThat(results).hasSameSizeAs(faults).isNotEmpty();
     for (DrillResult result : results) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.hosts.Cuts;
 import dev.regent.simulation.harness.hosts.Direction;
@@ -15,14 +16,18 @@ import dev.regent.simulation.harness.hosts.Topology;
 import dev.regent.simulation.harness.hosts.Traffic;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.Shell;
+import dev.regent.simulation.harness.postgres.Server;
 import dev.regent.simulation.suite.RealisticDatabase;
+import dev.regent.simulation.untidy.UntidyWorkload;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The operator's two views of the cluster: what Regent says, and what PostgreSQL says. */
-record Cluster(SystemdHosts hosts, StatusApi api, String password) {
+record Cluster(SystemdHosts hosts, StatusApi api, String password, UntidyWorkload untidy) {
   static final int PORT = 5432;
 
   /** An exit code of psql. */
@@ -88,17 +93,34 @@ record Cluster(SystemdHosts hosts, StatusApi api, String password) {
     return dataNodes().stream().filter(node -> !node.equals(primary)).toList();
   }
 
+  List<Server> servers() {
+    return dataNodes().stream()
+        .map(node ->
+            new Server(node, new Endpoint(hosts.address(node), PORT), Path.of(Machines.DATA)))
+        .toList();
+  }
+
   int version(NodeId node) {
     return Integer.parseInt(query(node, "SHOW server_version_num")) / 10_000;
   }
 
-  /** Repeats a query only until the server accepts it, because a standby may be starting. */
+  /**
+   * Repeats a query only until the server accepts it, because a standby may be starting. A standby
+   * that has started among open subtransactions needs them to end first.
+   */
   String query(NodeId node, String sql) {
+    AtomicBoolean isRenewed = new AtomicBoolean();
     Shell.Result answer =
         Await.result(
             WAIT_LIMIT,
             "%s answers %s".formatted(node, sql),
-            () -> Shell.attempt("psql", psql(node, PORT), sql, WAIT_LIMIT),
+            () -> {
+              Shell.Result result = Shell.attempt("psql", psql(node, PORT), sql, WAIT_LIMIT);
+              if (result.output().contains("not yet accepting") && !isRenewed.getAndSet(true)) {
+                untidy.renew();
+              }
+              return result;
+            },
             result -> result.code() != NO_CONNECTION);
     assertThat(answer.code()).as("%s on %s: %s", sql, node, answer.output()).isZero();
     return answer.output().strip();

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.suite.RealisticDatabase;
+import dev.regent.simulation.untidy.UntidyWorkload;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -17,7 +18,7 @@ import java.util.stream.Collectors;
 
 /** Checks what Regent says about the cluster against what happens and what PostgreSQL contains. */
 final class Facts {
-  private static final String CHANGING = "changing=writes";
+  private static final String[] CHANGING = {"changing=writes", "ignored=" + UntidyWorkload.NAMES};
   private static final String FAILED_START =
       "journalctl -q -o cat -u regent | grep -E -m 1 -C 60"
           + " 'start operation timed out|exiting after an unexpected error'";

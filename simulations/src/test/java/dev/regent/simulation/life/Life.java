@@ -10,7 +10,11 @@ import dev.regent.simulation.harness.hosts.SystemdHosts;
 import dev.regent.simulation.harness.hosts.Topology;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.Shell;
+import dev.regent.simulation.harness.postgres.Login;
 import dev.regent.simulation.health.WebhookServer;
+import dev.regent.simulation.untidy.OwnArchive;
+import dev.regent.simulation.untidy.UntidyWorkload;
+import dev.regent.simulation.untidy.Work;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,6 +22,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -33,6 +38,7 @@ final class Life implements AutoCloseable {
   final Clients clients;
   final Facts facts;
   private final WebhookServer webhook;
+  private final LifePlan plan;
 
   /** The roles when the step began. A fault uses them, because it must not wait for a primary. */
   NodeId primary = A;
@@ -42,11 +48,18 @@ final class Life implements AutoCloseable {
   private final Random random = new Random(0);
   private Optional<Action> overlap = Optional.empty();
 
-  Life(Machines machines) {
+  Life(Machines machines, LifePlan plan) {
+    this.plan = plan;
     this.machines = machines;
     this.hosts = machines.hosts();
-    this.cluster = new Cluster(hosts, new StatusApi(hosts), machines.password());
-    cluster.awaitStatus("the first backup", status -> !status.at("/backups/periods").isEmpty());
+    UntidyWorkload untidy =
+        new UntidyWorkload(
+            new Login("admin", machines.password(), "postgres"),
+            hosts.threads(Topology.CLIENT_BY_HOSTS));
+    this.cluster = new Cluster(hosts, new StatusApi(hosts), machines.password(), untidy);
+    if (!plan.untidiness().hasOwnArchive()) {
+      cluster.awaitStatus("the first backup", status -> !status.at("/backups/periods").isEmpty());
+    }
     this.webhook =
         CompletableFuture.supplyAsync(
                 WebhookServer::new,
@@ -69,15 +82,35 @@ final class Life implements AutoCloseable {
     clients.awaitWrites();
     primary = cluster.primary();
     nodes = cluster.nodes();
+    openUntidyWork();
     step.action().run(this);
     assertThat(overlap).as("the fault that the step has not injected").isEmpty();
     clients.awaitWrites();
   }
 
+  /** Opens the plan's untidy work, except for these kinds, unless it is open. */
+  void openUntidyWork(Work... without) {
+    Set<Work> kinds = plan.work();
+    kinds.removeAll(List.of(without));
+    if (!kinds.isEmpty()) {
+      cluster.untidy().open(cluster.servers(), kinds);
+    }
+  }
+
+  void finishUntidyWork() {
+    cluster.untidy().finish(cluster.servers());
+  }
+
   void check() {
+    openUntidyWork();
     checkFailover();
     cluster.dataNodes().forEach(machines::assertUsesItsVolumes);
-    facts.assertRestoresAListedMoment(random);
+    if (plan.untidiness().hasOwnArchive()) {
+      new OwnArchive(hosts.file(A, Machines.REPOSITORY))
+          .awaitHistoryOf(cluster.query(cluster.primary(), OwnArchive.SWITCH_SEGMENT));
+    } else {
+      facts.assertRestoresAListedMoment(random);
+    }
   }
 
   /**
@@ -94,6 +127,7 @@ final class Life implements AutoCloseable {
         "the failover is announced",
         () ->
             webhook.accepted.stream().anyMatch(one -> one.path("id").asText().endsWith(promotion)));
+    finishUntidyWork();
     facts.assertEveryNodeIsComplete();
   }
 
@@ -152,5 +186,6 @@ final class Life implements AutoCloseable {
   public void close() {
     webhook.close();
     clients.close();
+    cluster.untidy().close();
   }
 }

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Timeout(value = 90, unit = TimeUnit.MINUTES)
 class LifeTest extends PackagedCluster {
-  static final String SEEDS = "1,2,3,4,5";
+  static final String SEEDS = "1,2,3,4,5,6";
   static final int STEPS = 15;
   private static final long SHORT_SEED = 21;
   private static final int SHORT_STEPS = 5;
@@ -44,10 +44,10 @@ class LifeTest extends PackagedCluster {
   @Override
   protected void start(Path directory) {
     require("debootstrap", "debootstrap");
-    for (int major : Machines.VERSIONS.subList(0, Machines.VERSIONS.size() - 1)) {
+    for (int major : Machines.fetchedVersions()) {
       assumeTrue(
           Files.exists(Path.of(Machines.binaries(major))),
-          "these tests need .ci/postgresql " + major);
+          "these tests need .ci/postgresql --even-if-installed " + major);
     }
     file = Packages.current();
   }
@@ -70,19 +70,21 @@ class LifeTest extends PackagedCluster {
     live(SHORT_SEED, Step.chosenBy(SHORT_SEED, SHORT_STEPS), disks);
   }
 
-  private void live(long seed, List<Step> steps, Path disks) throws IOException {
+  private void live(long seed, List<Step> wanted, Path disks) throws IOException {
+    LifePlan plan =
+        LifePlan.of(LifePlan.untidinessOf(seed).overridden(), Machines.VERSIONS.size() - 1, wanted);
     Topology topology = Topology.of("life" + seed, List.of(A, B, C), List.of(W));
     SystemdHosts booted = SystemdHosts.bootWithPgBouncer(topology, disks, System.out::println);
     int begun = 0;
     try {
       Machines machines = new Machines(this, booted, file, UUID.randomUUID().toString());
       machines.install(seed % 2 == 1 ? " --witness-wal" : "");
-      machines.configure();
+      machines.configure(plan);
       if (seed % 2 == 1) {
         booted.awaitOutput(A, "regent status --json", "\"receiving\": *true");
       }
-      try (Life life = new Life(machines)) {
-        for (Step step : steps) {
+      try (Life life = new Life(machines, plan)) {
+        for (Step step : plan.steps()) {
           System.out.printf("%s seed %d, step %d: %s%n", Instant.now(), seed, ++begun, step);
           life.take(step, seed);
           life.check();
@@ -94,8 +96,13 @@ class LifeTest extends PackagedCluster {
           .forEach(
               node -> System.out.printf("--- the logs of %s%n%s%n", node, booted.recentLogs(node)));
       throw new AssertionError(
-          "Step %d failed; replay with -Dregent.life.seeds=%d -Dregent.life.steps=%s%n%s"
-              .formatted(begun, seed, Step.text(steps.subList(0, begun)), failed.getMessage()),
+          "Step %d failed; replay with -Dregent.life.seeds=%d -Dregent.life.steps=%s %s%n%s"
+              .formatted(
+                  begun,
+                  seed,
+                  Step.text(plan.steps().subList(0, begun)),
+                  plan.untidiness().arguments(),
+                  failed.getMessage()),
           failed);
     } finally {
       booted.close();

@@ -14,6 +14,8 @@ import dev.regent.simulation.systemd.PackagedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Installs the cluster as an operator would: with separate volumes, encrypted backups, the pooler
@@ -24,7 +26,13 @@ import java.util.List;
  */
 record Machines(PackagedCluster setup, SystemdHosts hosts, Path file, String password) {
   /** The cluster starts with the first version, and each upgrade goes to the next. */
-  static final List<Integer> VERSIONS = List.of(13, 16, 17);
+  static final List<Integer> VERSIONS =
+      Optional.ofNullable(Integer.getInteger("regent.postgresql"))
+          .map(first -> Stream.of(first, 17, 18).filter(it -> it >= first).distinct().toList())
+          .orElse(List.of(13, 16, 17));
+
+  /** The machines have this version's package. */
+  static final int PACKAGED = 17;
 
   static final String DATA = "/srv/data/orders";
   static final String REPOSITORY = "/srv/shared/backups";
@@ -32,12 +40,15 @@ record Machines(PackagedCluster setup, SystemdHosts hosts, Path file, String pas
   static final String RULES =
       "local all postgres peer\nhost all admin,shop_app 192.0.2.0/24 scram-sha-256\n";
 
-  /** The last version is the machines' own. */
+  /** Returns the versions that the machines get from {@code .ci/postgresql}. */
+  static List<Integer> fetchedVersions() {
+    return VERSIONS.stream().filter(major -> major != PACKAGED).toList();
+  }
+
   static String binaries(int major) {
     String fetched =
         System.getenv().getOrDefault("REGENT_POSTGRESQL_ROOTS", "/var/cache/regent/postgresql");
-    return "%s/%d/bin"
-        .formatted(major == VERSIONS.getLast() ? "/usr/lib/postgresql" : fetched, major);
+    return "%s/%d/bin".formatted(major == PACKAGED ? "/usr/lib/postgresql" : fetched, major);
   }
 
   static String setupOptions(int major) {
@@ -56,20 +67,23 @@ record Machines(PackagedCluster setup, SystemdHosts hosts, Path file, String pas
     }
   }
 
-  void configure() {
+  void configure(LifePlan plan) {
+    hosts.run(A, "install -d -o postgres " + REPOSITORY);
     hosts.run(A, "cat >rules; regent hba set rules", RULES);
     hosts.run(
         A,
         "xargs -d '\\n' regent settings set wal_level=logical max_wal_senders=16"
             + " shared_buffers=32MB",
-        String.join("\n", RealisticDatabase.settings()));
-    hosts.run(A, "install -d -o postgres " + REPOSITORY);
+        String.join(
+            "\n", Stream.concat(RealisticDatabase.settings().stream(), plan.settings()).toList()));
     fill();
-    hosts.run(
-        A,
-        "cat >options; regent backup setup --no-restart --options-file options --repository "
-            + REPOSITORY,
-        "repo1-bundle=y\ncompress-type=lz4\nrepo1-cipher-pass=" + password);
+    if (!plan.untidiness().hasOwnArchive()) {
+      hosts.run(
+          A,
+          "cat >options; regent backup setup --no-restart --options-file options --repository "
+              + REPOSITORY,
+          "repo1-bundle=y\ncompress-type=lz4\nrepo1-cipher-pass=" + password);
+    }
     hosts.run(A, "regent stop --yes");
     List.of(A, B).forEach(this::moveWal);
     hosts.run(A, "regent start && regent pooler enable");

@@ -66,7 +66,7 @@ final class Members {
   /** A new node looks for the versions of earlier backups where packages would install them. */
   private static void prepare(Life life, NodeId node) throws IOException {
     life.machines.prepare(List.of(node));
-    for (int major : Machines.VERSIONS.subList(0, Machines.VERSIONS.size() - 1)) {
+    for (int major : Machines.fetchedVersions()) {
       life.hosts.run(
           node, "ln -s $(dirname %s) /usr/lib/postgresql".formatted(Machines.binaries(major)));
     }

@@ -47,8 +47,8 @@ class RenewalTest extends PackagedCluster {
     Machines machines =
         new Machines(this, booted, Packages.current(), UUID.randomUUID().toString());
     machines.install("");
-    machines.configure();
-    life = closeLater(new Life(machines));
+    machines.configure(LifePlan.PLAIN);
+    life = closeLater(new Life(machines, LifePlan.PLAIN));
     token = life.cluster.regent("token create ann --role admin 2>/dev/null").strip();
     ROLES.forEach(role ->
         oldPasswords.put(

@@ -2,15 +2,26 @@ package dev.regent.simulation.life;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.simulation.untidy.Work;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class StepTest {
-  private final List<Step> steps =
+  private final List<LifePlan> plans =
       Stream.of(LifeTest.SEEDS.split(",", -1))
-          .flatMap(seed -> Step.chosenBy(Long.parseLong(seed), LifeTest.STEPS).stream())
+          .map(Long::valueOf)
+          .map(seed ->
+              LifePlan.of(LifePlan.untidinessOf(seed), 2, Step.chosenBy(seed, LifeTest.STEPS)))
           .toList();
+  private final List<Step> steps = plans.stream().flatMap(plan -> plan.steps().stream()).toList();
+
+  @Test
+  void theSeedsCoverEveryKindOfUntidyWorkAndBothArchives() {
+    assertThat(plans).map(LifePlan::work).contains(Set.of(), Set.of(Work.values()));
+    assertThat(plans).map(plan -> plan.untidiness().hasOwnArchive()).contains(true, false);
+  }
 
   @Test
   void theSeedsCoverEveryActionAndSomeOverlaps() {

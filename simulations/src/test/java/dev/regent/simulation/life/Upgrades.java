@@ -2,6 +2,7 @@ package dev.regent.simulation.life;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.simulation.untidy.Work;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -13,16 +14,23 @@ import java.util.List;
 final class Upgrades {
   private Upgrades() {}
 
+  /** The upgrade refuses a prepared transaction, and its rehearsal reads every table's schema. */
   static void inPlace(Life life) throws IOException {
+    life.finishUntidyWork();
+    life.openUntidyWork(Work.PREPARED, Work.EXCLUSIVE_LOCK);
     Instant before = life.markMoment();
     int next = after(life.cluster.version(life.primary));
     life.order(command(next), () -> allRun(life, next));
     conclude(life, before);
   }
 
-  /** Clients write to each version in turn, so rows are replicated in both directions. */
+  /**
+   * Clients write to each version in turn, so rows are replicated in both directions. The untidy
+   * work pauses, because a logical slot waits for all open transactions, and DDL is refused.
+   */
   static void online(Life life) throws IOException {
     Instant before = life.markMoment();
+    life.finishUntidyWork();
     int old = life.cluster.version(life.primary);
     int next = after(old);
     life.cluster.regent(command(next) + " --online");
@@ -39,6 +47,7 @@ final class Upgrades {
 
   private static void conclude(Life life, Instant before) throws IOException {
     life.cluster.awaitRest();
+    life.openUntidyWork();
     Faults.rebootAll(life);
     life.cluster.awaitRest();
     life.facts.assertRestores(before);

@@ -75,7 +75,7 @@ class CheckpointCostTest {
 
   private static boolean measure(LabHosts hosts) {
     try {
-      SlowCluster cluster = new SlowCluster(hosts);
+      SlowCluster cluster = new SlowCluster(hosts, false);
       cluster.start();
       try (Clients clients = new Clients(cluster)) {
         Stream.of(Loss.values()).forEach(new Outages(cluster, clients)::check);

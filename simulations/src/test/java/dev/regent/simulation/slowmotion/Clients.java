@@ -10,6 +10,7 @@ import dev.regent.simulation.harness.probes.AcknowledgedRows;
 import dev.regent.simulation.harness.probes.Commit;
 import dev.regent.simulation.harness.probes.Rows;
 import dev.regent.simulation.harness.probes.Writer;
+import dev.regent.simulation.untidy.UntidyWorkload;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,8 +32,10 @@ final class Clients implements AutoCloseable {
   private final List<Writer> writers = new ArrayList<>();
   private final List<Server> servers;
   private final Login login;
+  private final UntidyWorkload untidy;
 
-  Clients(SlowCluster cluster) {
+  Clients(SlowCluster cluster) throws SQLException {
+    untidy = UntidyWorkload.on(cluster.nodes(), cluster.hosts().clientThreads());
     servers = cluster.nodes().servers();
     login = cluster.nodes().client();
     start(servers, Writer.ANSWER_TIMEOUT, cluster.hosts().clientThreads());
@@ -43,6 +46,10 @@ final class Clients implements AutoCloseable {
   private void start(List<Server> targets, Duration patience, ThreadFactory host) {
     writers.add(
         Writer.start(new Writer.Plan(writers.size(), BEAT, targets, patience), login, host));
+  }
+
+  UntidyWorkload untidy() {
+    return untidy;
   }
 
   /** Returns a commit that begins from now on and is acknowledged within the limit. */
@@ -91,5 +98,6 @@ final class Clients implements AutoCloseable {
   @Override
   public void close() {
     writers.forEach(Writer::close);
+    untidy.close();
   }
 }

@@ -34,6 +34,14 @@ enum LongStep {
     return new SlowFiles.Rule(Duration.ofMillis(this == ARCHIVING ? 10_000 : 200), process, path);
   }
 
+  /** The other steps need Regent's backups, or a standby that finds its WAL in no archive. */
+  boolean allowsOwnArchive() {
+    return switch (this) {
+      case REWIND, CRASH_RECOVERY, REPLAY, CHECKPOINT, FETCH, IN_PLACE -> true;
+      case BASE_BACKUP, ARCHIVING, BACKUP, RESTORE, REPAIR, FIRST_COPY -> false;
+    };
+  }
+
   /** Returns whether the standby streams during this step, and has every acknowledged commit. */
   boolean hasStreamingStandby() {
     return switch (this) {

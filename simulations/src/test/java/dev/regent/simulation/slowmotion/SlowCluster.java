@@ -25,6 +25,8 @@ import dev.regent.simulation.harness.os.NetworkNamespaces;
 import dev.regent.simulation.harness.postgres.Server;
 import dev.regent.simulation.harness.postgres.Sql;
 import dev.regent.simulation.harness.probes.ClientDatabase;
+import dev.regent.simulation.untidy.OwnArchive;
+import dev.regent.simulation.untidy.UntidyWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Two data nodes and a witness on the lab's hosts, with backups and with {@link SlowFiles}. */
 final class SlowCluster {
@@ -55,6 +58,7 @@ final class SlowCluster {
   private final HttpNodes http;
   private final HostCommands commands;
   private final SlowFiles files;
+  private final Optional<OwnArchive> ownArchive;
   private boolean keepsWitnessWal;
 
   /** The data nodes, by their roles. */
@@ -64,9 +68,17 @@ final class SlowCluster {
     }
   }
 
-  SlowCluster(LabHosts hosts) throws IOException {
-    ClusterPlan plan = hosts.plan(ClusterPlan.Terms.usual(Profile.DEFAULT)).withSettings(SETTINGS);
-    ClusterFiles.claim(plan.place());
+  SlowCluster(LabHosts hosts, boolean hasOwnArchive) throws IOException {
+    ClusterPlan usual = hosts.plan(ClusterPlan.Terms.usual(Profile.DEFAULT));
+    ClusterFiles.claim(usual.place());
+    this.ownArchive =
+        hasOwnArchive
+            ? Optional.of(OwnArchive.create(usual.root().resolve("archive")))
+            : Optional.empty();
+    Map<String, String> settings = new TreeMap<>(SETTINGS);
+    settings.putAll(UntidyWorkload.SETTINGS);
+    ownArchive.ifPresent(archive -> settings.putAll(archive.quotedSettings()));
+    ClusterPlan plan = usual.withSettings(settings);
     this.hosts = hosts;
     this.nodes = new LocalCluster(plan, System.out::println);
     this.http = new HttpNodes(plan);
@@ -75,7 +87,7 @@ final class SlowCluster {
     hosts.endFirst(nodes::close);
   }
 
-  /** Returns when the cluster is redundant and has its first backup. */
+  /** Returns when the cluster is redundant and, without the user's archive, has a backup. */
   void start() throws IOException, SQLException {
     for (NodePlan node : nodes.plan().nodes()) {
       Disks.mount(node.files().directory(), DISK_MEGABYTES);
@@ -85,6 +97,9 @@ final class SlowCluster {
     Server primary = server(awaitRedundant().primary());
     ClientDatabase.makeLoginsCheap(primary, nodes.client());
     run(primary.node(), "CREATE TABLE public.ballast (filler text)");
+    if (ownArchive.isPresent()) {
+      return;
+    }
     Path repository = Files.createDirectory(nodes.scratch().resolve("backups"));
     Files.setOwner(repository, Files.getOwner(primary.dataDirectory()));
     regent("backup", "setup", "--repository=" + repository, "--yes").succeeded();
@@ -103,6 +118,10 @@ final class SlowCluster {
 
   LocalCluster nodes() {
     return nodes;
+  }
+
+  Optional<OwnArchive> ownArchive() {
+    return ownArchive;
   }
 
   SlowFiles files() {

@@ -13,6 +13,7 @@ import dev.regent.simulation.harness.os.Logs;
 import dev.regent.simulation.harness.os.Shell;
 import dev.regent.simulation.harness.postgres.PostgresBinaries;
 import dev.regent.simulation.suite.Slice;
+import dev.regent.simulation.untidy.Untidiness;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +37,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Injects each basic fault into each long step of a real cluster while clients write. The trials
- * share a cluster until one fails. See docs/internals/testing.md.
+ * share a cluster until one fails or needs the other kind of archive. See
+ * docs/internals/testing.md.
  */
 @Tag("process")
 @Tag("slow-motion")
@@ -51,7 +54,10 @@ class SlowMotionTest {
 
   private final long seed = Long.getLong("regent.seed", Instant.now().getEpochSecond());
   private final Queue<Trial> waiting =
-      new ArrayDeque<>(Slice.of(Trial.selected(seed, System.getProperties())));
+      new ArrayDeque<>(
+          Slice.of(Trial.selected(seed, System.getProperties())).stream()
+              .sorted(Comparator.comparing(SlowMotionTest::hasOwnArchive))
+              .toList());
   private final List<String> failures = new ArrayList<>();
 
   @Test
@@ -72,11 +78,12 @@ class SlowMotionTest {
 
   private boolean runUntilFailure(LabHosts hosts) {
     try {
-      SlowCluster cluster = new SlowCluster(hosts);
+      boolean hasOwnArchive = hasOwnArchive(waiting.element());
+      SlowCluster cluster = new SlowCluster(hosts, hasOwnArchive);
       cluster.start();
       try (Clients clients = new Clients(cluster)) {
         boolean isSound = true;
-        while (isSound && !waiting.isEmpty()) {
+        while (isSound && !waiting.isEmpty() && hasOwnArchive(waiting.element()) == hasOwnArchive) {
           isSound = passes(waiting.remove(), cluster, clients);
         }
         return isSound;
@@ -84,6 +91,10 @@ class SlowMotionTest {
     } catch (IOException | SQLException failed) {
       throw new DrillFailed("the cluster cannot be set up or examined: " + failed, failed);
     }
+  }
+
+  private static boolean hasOwnArchive(Trial trial) {
+    return trial.has(Trial.Option.OWN_ARCHIVE);
   }
 
   private boolean passes(Trial trial, SlowCluster cluster, Clients clients) throws IOException {
@@ -94,8 +105,13 @@ class SlowMotionTest {
       return true;
     } catch (DrillFailed | AssertionError failed) {
       String failure =
-          "%s %s%n  %s%n  Repeat it with: ./regent test -Dtest=SlowMotionTest %s%n"
-              .formatted(trial, diary, failed.getMessage(), trial.arguments());
+          "%s %s%n  %s%n  Repeat it with: ./regent test -Dtest=SlowMotionTest %s%s%n"
+              .formatted(
+                  trial,
+                  diary,
+                  failed.getMessage(),
+                  trial.arguments(),
+                  Untidiness.givenArguments());
       failures.add(failure);
       System.out.print("FAILED: " + failure);
       printEvidence(cluster, Path.of("target", "slow-motion", seed + "-" + trial));

@@ -21,7 +21,11 @@ record Trial(LongStep step, Fault fault, Set<Option> options) {
     /** A crash hits the standby's server, if that runs, and otherwise the primary's. */
     STANDBY_CRASHES,
     /** The fault is repaired while the step is still slow, and otherwise after its release. */
-    EARLY_REPAIR
+    EARLY_REPAIR,
+    /** The untidy workload is open from before the step until the cluster is redundant again. */
+    UNTIDY,
+    /** The cluster has the user's archive_command and restore_command, and no backups. */
+    OWN_ARCHIVE
   }
 
   /** These have lost commits, but only with these options, so they run with every seed. */
@@ -79,6 +83,9 @@ record Trial(LongStep step, Fault fault, Set<Option> options) {
     }
     if (fault != Fault.POSTGRES_CRASHED) {
       chosen.remove(Option.STANDBY_CRASHES);
+    }
+    if (!step.allowsOwnArchive()) {
+      chosen.remove(Option.OWN_ARCHIVE);
     }
     return new Trial(step, fault, chosen);
   }

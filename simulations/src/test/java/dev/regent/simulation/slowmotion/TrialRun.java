@@ -11,6 +11,8 @@ import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.DrillFailed;
 import dev.regent.simulation.slowmotion.SlowCluster.Roles;
 import dev.regent.simulation.slowmotion.Trial.Option;
+import dev.regent.simulation.untidy.OwnArchive;
+import dev.regent.simulation.untidy.Work;
 import java.time.Duration;
 
 /** Runs one trial on a redundant cluster, and leaves the cluster redundant unless it fails. */
@@ -21,6 +23,10 @@ record TrialRun(Trial trial, SlowCluster cluster, Clients clients, Diary diary) 
   void run() {
     Roles before = cluster.configure(trial);
     diary.note("%s is the primary".formatted(before.primary()));
+    if (trial.has(Option.UNTIDY)) {
+      clients.untidy().open(cluster.nodes().servers(), Work.selected());
+      diary.note("the untidy workload is open");
+    }
     StepStarter.Started step = new StepStarter(cluster, clients, before).start(trial.step());
     if (!cluster.files().isDelaying(step.worker(), SIGN_LIMIT)) {
       throw new DrillFailed("the step has ended before the fault");
@@ -125,7 +131,12 @@ record TrialRun(Trial trial, SlowCluster cluster, Clients clients, Diary diary) 
       throw new DrillFailed("the cluster is reported as redundant, but accepts no writes");
     }
     diary.note("redundant under %s".formatted(roles.primary()));
+    clients.untidy().finish(cluster.nodes().servers());
     clients.requireEveryRow();
+    cluster
+        .ownArchive()
+        .ifPresent(
+            it -> it.awaitHistoryOf(cluster.value(roles.primary(), OwnArchive.SWITCH_SEGMENT)));
     if (trial.step() == LongStep.RESTORE) {
       cluster.regent("restore", "--discard").succeeded();
     }
