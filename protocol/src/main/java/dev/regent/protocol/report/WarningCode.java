@@ -42,6 +42,7 @@ public enum WarningCode {
   NAME_TAKEN("name-taken"),
   NEW_SESSIONS("new-sessions"),
   NO_DATAGRAMS("no-datagrams"),
+  NO_HOT_STANDBY("no-hot-standby"),
   NO_LOGICAL_ANCHOR("no-logical-anchor"),
   NO_PROGRESS("no-progress"),
   NO_WATCHDOG("no-watchdog"),

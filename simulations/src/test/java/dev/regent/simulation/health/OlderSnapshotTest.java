@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.controller.journal.AcknowledgedWalFile;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.harness.control.Signals;
 import dev.regent.simulation.harness.hosts.Launcher;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.Shell;
@@ -194,11 +193,6 @@ class OlderSnapshotTest extends WatchedCluster {
     hosts.powerOn(standby);
     awaitText("", CODE);
     return standby;
-  }
-
-  private void powerOff(NodeId node) {
-    Signals.kill(hosts.init(node).orElseThrow());
-    Await.until(Launcher.WAIT_LIMIT, node + " is off", () -> hosts.init(node).isEmpty());
   }
 
   private void awaitEverywhere(String marks) {

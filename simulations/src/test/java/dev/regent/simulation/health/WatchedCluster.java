@@ -1,6 +1,7 @@
 package dev.regent.simulation.health;
 
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.control.Signals;
 import dev.regent.simulation.harness.hosts.Launcher;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.migration.Deployment;
@@ -31,6 +32,11 @@ abstract class WatchedCluster extends Deployment {
             new Application(
                 dataNodes.stream().map(hosts::address).toList(), hosts.threads(CLIENT.name())));
     application.awaitWrites();
+  }
+
+  final void powerOff(NodeId node) {
+    Signals.kill(hosts.init(node).orElseThrow());
+    Await.until(Launcher.WAIT_LIMIT, node + " is off", () -> hosts.init(node).isEmpty());
   }
 
   final String address() {

@@ -136,11 +136,15 @@ public final class PostgresEngine implements ManagedEngine {
     PostgresStatus status = look.postgres().status();
     starts.saw(status);
     needs.runIfDue(look.postgres());
+    boolean hasSql = status.answers() && !observer.isWarmStandby();
+    if (observer.isWarmStandby()) {
+      releases.sawWithoutSql();
+    }
     observer
         .serverInfo()
-        .filter(_ -> status.answers())
+        .filter(_ -> hasSql)
         .ifPresent(info -> releases.saw(info, status == PostgresStatus.STANDBY));
-    if (status.answers() && !isUrgent) {
+    if (hasSql && !isUrgent) {
       checks.runIfDue();
     }
     return look.relaying(witness.report()).withHistory(history.of(look.postgres()));
@@ -176,6 +180,11 @@ public final class PostgresEngine implements ManagedEngine {
   /** Returns how long the oldest waiting commit of a primary has waited. Never blocks. */
   public Optional<Duration> commitWait() {
     return observer.commitWait();
+  }
+
+  /** Returns whether the server is a standby that accepts no connections (A4). Never blocks. */
+  public boolean isWarmStandby() {
+    return observer.isWarmStandby();
   }
 
   public boolean isChangingRole() {

@@ -154,7 +154,8 @@ public final class HealthService implements Service, HealthAccess {
   private Optional<NodeReport> answering() {
     return context
         .report()
-        .filter(one -> one.postgres().status().answers() && one.directoryIntact());
+        .filter(one -> one.postgres().status().answers() && one.directoryIntact())
+        .filter(_ -> !engine.isWarmStandby());
   }
 
   private Optional<PostgresStatus> steadyRole() {

@@ -105,6 +105,7 @@ final class Titles {
           entry("slots-invalidated", "A replication slot on %s was invalidated"),
           entry("slots-missing", "A replication slot is missing on %s"),
           entry("slots-unsynchronized", "A slot's consumer on %s can get ahead of the standbys"),
+          entry("no-hot-standby", "The standby %s accepts no connections"),
           entry("slow-start", "PostgreSQL on %s is slow to start"),
           entry("stopping", "Node %s is shutting down"),
           entry("subscriber-ahead", "A subscriber of %s has changes that a failover lost"),

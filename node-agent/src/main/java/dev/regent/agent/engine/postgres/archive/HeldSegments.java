@@ -2,6 +2,7 @@ package dev.regent.agent.engine.postgres.archive;
 
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.job.Waits;
+import dev.regent.agent.engine.postgres.layout.Versions;
 import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.postgres.wal.ArchiveStatus;
 import dev.regent.agent.engine.postgres.wal.SegmentHeader;
@@ -32,6 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class HeldSegments {
   private static final Logger LOG = LoggerFactory.getLogger(HeldSegments.class);
+  private static final int FIRST_WITH_LIBRARY = 15;
 
   /**
    * The total time that failing calls of the archive command may take in one {@link #release}.
@@ -129,19 +131,17 @@ public final class HeldSegments {
   }
 
   private boolean archive(Path file) throws JobFailed, IOException {
-    List<String> row =
-        server
-            .sql()
-            .row(
-                "SELECT current_setting('archive_command'),"
-                    + " current_setting('archive_library', true)");
+    String command = server.setting("archive_command");
+    boolean hasLibrary =
+        Versions.of(server.layout()) >= FIRST_WITH_LIBRARY
+            && !server.setting("archive_library").isEmpty();
     Optional<SegmentHeader> header = SegmentHeader.of(files, file);
     // Only PostgreSQL's archiver can use a library.
-    if (row.getFirst().isBlank() || !row.getLast().isEmpty() || header.isEmpty()) {
+    if (command.isBlank() || hasLibrary || header.isEmpty()) {
       return false;
     }
     try {
-      new ArchiveCommand(server, row.getFirst()).run(file);
+      new ArchiveCommand(server, command).run(file);
     } catch (JobFailed failed) {
       // The command also fails when the job is canceled. This call throws in that case, so that the
       // segment is not taken for refused and deleted.

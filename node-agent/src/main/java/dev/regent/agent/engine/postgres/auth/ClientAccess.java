@@ -17,6 +17,12 @@ public record ClientAccess(ServerContext server) {
    * one bad line makes the server reject the whole file, which would keep all clients out.
    */
   public void open() throws JobFailed, IOException {
+    if (server.isStarting()) {
+      // HbaReloader validates the rules once the standby accepts connections.
+      server.config().writeHba(true);
+      server.reloadSeen();
+      return;
+    }
     SlotTakeover.catchUp(server, server.sql());
     server.config().whileOpening(this::openWithBestRules);
   }

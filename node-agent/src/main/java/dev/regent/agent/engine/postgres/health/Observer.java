@@ -10,10 +10,10 @@ import dev.regent.agent.engine.postgres.recovery.DelayedReplay;
 import dev.regent.agent.engine.postgres.server.ControlFile;
 import dev.regent.agent.engine.postgres.server.LoginRepair;
 import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.server.WarmStandby;
 import dev.regent.agent.engine.postgres.slots.Slots;
 import dev.regent.agent.engine.postgres.sql.SqlSession;
 import dev.regent.agent.engine.postgres.wal.FlushPosition;
-import dev.regent.agent.engine.sql.Quote;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.TimelineId;
@@ -22,7 +22,6 @@ import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
 import dev.regent.protocol.report.ServerInfo;
 import dev.regent.protocol.report.Step;
-import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -46,9 +45,6 @@ public final class Observer {
    */
   private static final Duration QUICK = Duration.ofMillis(300);
 
-  /** How long health checks may keep failing with errors before a warning is raised. */
-  private static final Duration TOLERATED = Duration.ofSeconds(3);
-
   /** The SQLSTATEs of lock_timeout and statement_timeout. */
   private static final Set<String> STATEMENT_TIMEOUTS = Set.of("55P03", "57014");
 
@@ -63,13 +59,15 @@ public final class Observer {
   private final ConnectionProbe newSessions;
   private final LoginRepair logins;
   private final RecoveryMeter recoveries;
+  private final FailingProbes failures;
+  private final WarmStandbyProbe warm;
   private final Runnable changed;
 
   /** The postmaster that answered the last successful probe. */
   private Optional<DataProcesses.Identity> life = Optional.empty();
 
   private Optional<PostgresView> lastAnswer = Optional.empty();
-  private Optional<Long> failingSince = Optional.empty();
+
   private TimelineId timeline = TimelineId.NONE;
   private boolean sessionIsNew = true;
   private boolean exhausted;
@@ -78,6 +76,7 @@ public final class Observer {
   private boolean appliesFirst;
   private boolean connecting;
   private boolean isUrgent;
+
   private PostgresView last = PostgresView.ABSENT;
 
   public Observer(ServerContext server, LoginRepair logins, Runnable changed) {
@@ -91,6 +90,8 @@ public final class Observer {
     this.deathWatch = new ProcessExitWatch(changed);
     this.newSessions = new ConnectionProbe(server);
     this.recoveries = new RecoveryMeter(server);
+    this.failures = new FailingProbes(server);
+    this.warm = new WarmStandbyProbe(server);
     this.logins = logins;
     this.changed = changed;
   }
@@ -101,6 +102,11 @@ public final class Observer {
 
   public Optional<Duration> commitWait() {
     return commits.longest();
+  }
+
+  /** Returns whether the last probe found a standby that accepts no connections (A4). */
+  public boolean isWarmStandby() {
+    return warm.isWarm();
   }
 
   public void close() {
@@ -118,6 +124,7 @@ public final class Observer {
     appliesFirst = false;
     connecting = false;
     PostgresView view = view();
+    warm.endProbe();
     boolean different = !shape(view).equals(shape(last));
     last = view;
     if (different && view.status() == PostgresStatus.DYING) {
@@ -134,7 +141,7 @@ public final class Observer {
         // is about to connect, because that receiver could still fetch more WAL (S2).
         markers.cut().filter(_ -> !connecting),
         markers.isIntact(),
-        view.status().answers() && markers.isOpen(),
+        view.status().answers() && !warm.isWarm() && markers.isOpen(),
         awaitsDisk,
         server.warnings().now(),
         recovery(view),
@@ -152,7 +159,9 @@ public final class Observer {
     }
     server
         .checks()
-        .review(Optional.of(status).filter(_ -> status.answers() && failingSince.isEmpty()));
+        .review(
+            Optional.of(status)
+                .filter(_ -> status.answers() && !warm.isWarm() && !failures.isFailing()));
   }
 
   /**
@@ -190,9 +199,21 @@ public final class Observer {
     return deathWatch.hasPostmasterExited() && server.processes().postmaster().isEmpty();
   }
 
+  private PostgresView withoutSql(WarmStandby.State state) throws IOException {
+    if (!server.processes().postmaster().equals(life)) {
+      begin(true);
+      drop();
+    }
+    failures.end();
+    deathWatch.receiver(state.receiver());
+    appliesFirst = !state.isExhausted();
+    PostgresView view = warm.view(state);
+    return newSessions.areRefused(life) ? view.with(PostgresStatus.UNRESPONSIVE) : view;
+  }
+
   private PostgresView withoutPostmaster() {
     drop();
-    endWarning();
+    failures.end();
     life = Optional.empty();
     return stateOnly(
         server.processes().left().isEmpty() ? PostgresStatus.STOPPED : PostgresStatus.DYING);
@@ -202,8 +223,12 @@ public final class Observer {
    * Queries the server. The loss of an existing session proves nothing about the server, so the
    * query is then repeated on a new session.
    */
-  private PostgresView asked() throws JobFailed {
+  private PostgresView asked() throws JobFailed, IOException {
     boolean held = server.sessions().isObserving();
+    Optional<WarmStandby.State> state = held ? Optional.empty() : warm.state();
+    if (state.isPresent()) {
+      return withoutSql(state.get());
+    }
     long start = server.waits().now();
     try {
       return answering(server.sessions().observing());
@@ -243,7 +268,7 @@ public final class Observer {
       return failed(JobFailed.Sql.INTERNAL_ERROR, own);
     }
     lastAnswer = Optional.of(view);
-    endWarning();
+    failures.end();
     return newSessions.areRefused(life) ? view.with(PostgresStatus.UNRESPONSIVE) : view;
   }
 
@@ -287,7 +312,9 @@ public final class Observer {
     if (settled) {
       boolean whole = !look.inRecovery() || look.replayed().isAtLeast(look.flushed());
       WalPosition end = new WalPosition(timeline, Lsn.max(look.flushed(), look.replayed()));
-      return whole ? end : new WalPosition(timeline, positions.wholeEnd(session, end));
+      return whole
+          ? end
+          : new WalPosition(timeline, positions.wholeEnd(FlushPosition.segmentBytes(session), end));
     }
     WalPosition position =
         positions.resolve(session, look.inRecovery() ? look.flushed() : Lsn.ZERO);
@@ -334,27 +361,8 @@ public final class Observer {
     // The reused view may hold a position from before the WAL receiver stopped, and a failover must
     // not judge a candidate by that position (S2).
     connecting = true;
-    warnIfLasting(failure);
+    failures.failed(failure);
     return newSessions.areRefused(postmaster) ? stateOnly(PostgresStatus.UNRESPONSIVE) : view;
-  }
-
-  private void warnIfLasting(Exception failure) {
-    long since = failingSince.orElseGet(server.waits()::now);
-    failingSince = Optional.of(since);
-    if (server.waits().passed(since, TOLERATED)) {
-      String text =
-          "PostgreSQL is running, but Regent's health check fails: %s. The status shows the last"
-                  .formatted(Quote.forMessage(SqlSession.briefly(failure)))
-              + " known state, and Regent cannot manage this server until the cause is fixed.";
-      server.warnings().set(WarningCode.NOT_MONITORED, Optional.of(text));
-    }
-  }
-
-  private void endWarning() {
-    if (failingSince.isPresent()) {
-      failingSince = Optional.empty();
-      server.warnings().set(WarningCode.NOT_MONITORED, Optional.empty());
-    }
   }
 
   private PostgresView stateOnly(PostgresStatus status) {

@@ -3,6 +3,7 @@ package dev.regent.agent.engine.postgres.health;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.layout.PostgresSettings.Peer;
 import dev.regent.agent.engine.postgres.layout.Release;
+import dev.regent.agent.engine.postgres.process.DataProcesses;
 import dev.regent.agent.engine.postgres.process.Tool;
 import dev.regent.agent.engine.postgres.server.JobRunner;
 import dev.regent.agent.engine.postgres.server.PeriodicChecks;
@@ -53,6 +54,7 @@ public final class ReleaseWatch implements PeriodicChecks.Check {
   private volatile boolean warns;
   private List<String> checkedState = List.of();
   private long checkedAt;
+  private Optional<DataProcesses.Identity> examined = Optional.empty();
 
   public ReleaseWatch(ServerContext server, JobRunner jobs) {
     this.server = server;
@@ -64,9 +66,30 @@ public final class ReleaseWatch implements PeriodicChecks.Check {
    * Updates the warning after a probe, without any I/O. A server that is down keeps its warning.
    */
   public void saw(ServerInfo info, boolean isStandby) {
+    update(Release.ofNumber(Integer.toString(info.version())), isStandby);
+  }
+
+  /**
+   * Updates the warning for a standby that accepts no connections (A4). It is taken to run the
+   * release that was installed when it was first seen.
+   */
+  public synchronized void sawWithoutSql() {
+    Optional<DataProcesses.Identity> postmaster = server.processes().postmaster();
+    if (postmaster.equals(examined)) {
+      return;
+    }
+    examined = postmaster;
+    try {
+      installed = installed();
+      update(installed, true);
+    } catch (JobFailed | IOException unknown) {
+      server.checks().failed("the release of PostgreSQL", unknown);
+    }
+  }
+
+  private void update(Optional<Release> release, boolean isStandby) {
     Optional<String> warning =
-        Release.ofNumber(Integer.toString(info.version()))
-            .flatMap(running -> writer.flatMap(needed -> warning(running, needed, isStandby)));
+        release.flatMap(running -> writer.flatMap(needed -> warning(running, needed, isStandby)));
     warns = warning.isPresent();
     server.warnings().set(WarningCode.OLDER_RELEASE, warning);
   }

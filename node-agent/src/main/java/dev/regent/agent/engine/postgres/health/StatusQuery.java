@@ -21,7 +21,7 @@ import java.util.OptionalLong;
 /** The single SQL statement of a probe, and the parser of its result. */
 final class StatusQuery {
   /** The name reported for a WAL receiver's source that is not a known peer. */
-  private static final NodeId STRANGER = new NodeId("unknown");
+  static final NodeId STRANGER = new NodeId("unknown");
 
   /**
    * Tests whether a process is waiting for WAL to reach the disk, either for the I/O or for the WAL

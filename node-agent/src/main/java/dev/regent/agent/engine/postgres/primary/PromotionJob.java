@@ -57,7 +57,10 @@ public record PromotionJob(ServerContext server, DataDirectory directory, SyncCo
       SlotTakeover.forPromotion(server).disconnectConsumers();
       new Replay(server).finish();
       ReservedTimelines reserved = new ReservedTimelines(server);
-      TimelineId current = FlushPosition.identify(server.sql()).timeline();
+      TimelineId current =
+          server.isStarting()
+              ? server.end().timeline()
+              : FlushPosition.identify(server.sql()).timeline();
       if (job.lossAccepted()) {
         TimelineList.LOSS_ACCEPTED.add(server.layout(), Set.of(job.timeline()));
       } else if (job.ownTimeline().equals(Optional.of(current))) {

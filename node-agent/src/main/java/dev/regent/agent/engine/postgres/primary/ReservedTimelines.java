@@ -79,7 +79,7 @@ public final class ReservedTimelines {
   }
 
   private boolean offerIfArchiving(String mode) throws JobFailed, IOException {
-    if (!placed.isEmpty() && server.sql().value("SHOW archive_mode").equals(mode)) {
+    if (!placed.isEmpty() && server.setting("archive_mode").equals(mode)) {
       for (Path history : placed) {
         archive.offer(name(history));
       }

@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -27,6 +28,11 @@ public record DataProcesses(Layout layout) {
    */
   private static final Pattern RECOVERS = Pattern.compile("postgres: (.*: )?startup[ \\x00]");
 
+  private static final Pattern RECEIVES = Pattern.compile("postgres: (.*: )?walreceiver[ \\x00]");
+
+  /** The number of lines in postmaster.pid that come before the server's status. */
+  private static final int STATUS_LINE = 7;
+
   /** Identifies a process. The start time distinguishes it from a later one with the same PID. */
   public record Identity(long pid, long startTicks) {}
 
@@ -35,8 +41,26 @@ public record DataProcesses(Layout layout) {
    * directory.
    */
   public Optional<Identity> postmaster() {
+    return postmaster(_ -> true);
+  }
+
+  /** Returns the postmaster if it is running, but has not begun to accept connections. */
+  public Optional<Identity> startingPostmaster() {
+    return postmaster(lockFile -> hasStatus(lockFile, "starting"));
+  }
+
+  /** Returns the postmaster if it accepts connections. */
+  public Optional<Identity> readyPostmaster() {
+    return postmaster(lockFile -> hasStatus(lockFile, "ready"));
+  }
+
+  private static boolean hasStatus(String lockFile, String status) {
+    return lockFile.lines().skip(STATUS_LINE).limit(1).map(String::strip).anyMatch(status::equals);
+  }
+
+  private Optional<Identity> postmaster(Predicate<String> isWanted) {
     try {
-      Optional<String> text = layout.files().read(layout.postmasterPid());
+      Optional<String> text = layout.files().read(layout.postmasterPid()).filter(isWanted);
       if (text.isEmpty()) {
         return Optional.empty();
       }
@@ -55,15 +79,18 @@ public record DataProcesses(Layout layout) {
     return ProcessStat.read(postmaster.pid())
             .filter(found -> found.state() == 'S' && found.startTicks() == postmaster.startTicks())
             .isPresent()
-        && isPolling(postmaster.pid());
+        && isPolling(postmaster.pid()).orElse(false);
   }
 
-  private static boolean isPolling(long pid) {
+  /** Returns nothing if the kernel does not tell. */
+  static Optional<Boolean> isPolling(long pid) {
     try {
       String sleepsIn = ProcessStat.waitChannel(pid);
-      return sleepsIn.contains("poll") || sleepsIn.contains("select");
+      return sleepsIn.equals("0")
+          ? Optional.empty()
+          : Optional.of(sleepsIn.contains("poll") || sleepsIn.contains("select"));
     } catch (IOException untold) {
-      return false;
+      return Optional.empty();
     }
   }
 
@@ -170,13 +197,20 @@ public record DataProcesses(Layout layout) {
         .forEach(process -> signal(process.pid(), Libc.SIGKILL));
   }
 
-  private Stream<Long> startupProcesses() {
-    return left().stream()
-        .filter(pid -> ProcessStat.commandLine(pid).filter(DataProcesses::recovers).isPresent());
+  /** Examines the startup process and the WAL receiver. */
+  public RecoveryProcesses ofRecovery() {
+    List<Long> all = left();
+    return RecoveryProcesses.of(
+        titled(all, RECOVERS).findFirst(), titled(all, RECEIVES).findFirst());
   }
 
-  private static boolean recovers(String title) {
-    return RECOVERS.matcher(title).lookingAt();
+  private Stream<Long> startupProcesses() {
+    return titled(left(), RECOVERS);
+  }
+
+  private static Stream<Long> titled(List<Long> processes, Pattern title) {
+    return processes.stream()
+        .filter(pid -> title.matcher(ProcessStat.commandLine(pid).orElse("")).lookingAt());
   }
 
   /** Returns empty if the process does not exist or is a zombie. */

@@ -31,7 +31,10 @@ public record Replay(ServerContext server) {
 
   /** Waits until all received WAL is replayed, for as long as replay makes progress. */
   public void finish() throws JobFailed, IOException {
-    server.sql().run("SELECT pg_wal_replay_resume()");
+    // Replay cannot pause before the server accepts connections.
+    if (!server.isStarting()) {
+      server.sql().run("SELECT pg_wal_replay_resume()");
+    }
     if (!server.waits().whileAdvancing(this::isFinished, this::done, PACE)) {
       throw JobFailed.retry(
           ProblemCode.REPLAY_STANDS_STILL,
@@ -47,7 +50,7 @@ public record Replay(ServerContext server) {
   private boolean isFinished() throws JobFailed, IOException {
     server.endClients();
     boolean finished = left() == 0;
-    if (!finished) {
+    if (!finished && !server.isStarting()) {
       wake();
     }
     return finished;
@@ -55,6 +58,10 @@ public record Replay(ServerContext server) {
 
   /** Returns the bytes of complete records that have been received but not replayed. */
   public long left() throws JobFailed, IOException {
+    if (server.isStarting()) {
+      Lsn end = server.end().lsn();
+      return Math.max(0, end.bytesSince(server.replayed()));
+    }
     List<String> row =
         server
             .sql()
@@ -71,9 +78,8 @@ public record Replay(ServerContext server) {
    * process's resource usage to the replay position, because the position stands still during a
    * single record that takes long.
    */
-  public long done() throws JobFailed {
-    return server.lsn("pg_last_wal_replay_lsn()").value()
-        + server.processes().recoveryWork().orElse(0L);
+  public long done() throws JobFailed, IOException {
+    return server.replayed().value() + server.processes().recoveryWork().orElse(0L);
   }
 
   /**

@@ -12,6 +12,7 @@ import dev.regent.agent.engine.postgres.server.ConfigFiles;
 import dev.regent.agent.engine.postgres.server.DataDirectory;
 import dev.regent.agent.engine.postgres.server.RegentSettings;
 import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.server.WarmStandby;
 import dev.regent.agent.engine.postgres.slots.LogicalAnchor;
 import dev.regent.agent.engine.postgres.wal.SkippedTimelines;
 import dev.regent.agent.guard.Guard;
@@ -77,16 +78,18 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
       return;
     }
     Replay replay = new Replay(server);
-    boolean exhausted =
-        server
-            .waits()
-            .whileAdvancing(() -> server.sql().isTrue(EXHAUSTED), replay::done, RECOVERING);
+    boolean exhausted = server.waits().whileAdvancing(this::isExhausted, replay::done, RECOVERING);
     if (!exhausted) {
       throw JobFailed.retry(
           ProblemCode.REPLAY_STANDS_STILL,
           "replay of the local WAL has made no progress for "
               + DurationFormat.of(RECOVERING.patience()));
     }
+  }
+
+  private boolean isExhausted() throws JobFailed, IOException {
+    Optional<WarmStandby.State> warm = server.warmStandby();
+    return warm.isPresent() ? warm.get().isExhausted() : server.sql().isTrue(EXHAUSTED);
   }
 
   /** Starts a stopped server without an upstream, and does not wait for it to answer. */
@@ -96,7 +99,7 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     launch(Optional.empty());
   }
 
-  /** Starts the server unless it is running, and returns once it answers. */
+  /** Starts the server unless it is running, and returns once it is consistent. */
   public void start(Optional<Upstream> upstream) throws JobFailed, IOException {
     directory.requireOurs();
     new RecoveryTarget(server).requireNone();
@@ -105,7 +108,7 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     if (server.processes().postmaster().isEmpty()) {
       launch(upstream);
     }
-    awaitAnswer(deaths);
+    awaitConsistency(deaths);
   }
 
   private void launch(Optional<Upstream> upstream) throws JobFailed, IOException {
@@ -173,11 +176,11 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
         server.settings().logFile().toString());
   }
 
-  private void awaitAnswer(long deaths) throws JobFailed, IOException {
+  private void awaitConsistency(long deaths) throws JobFailed, IOException {
     long start = server.waits().now();
     WorkWatch work =
         new WorkWatch(server.waits(), server.processes()::recovering, RECOVERING.patience());
-    while (!isAnswering(start, deaths)) {
+    while (!isConsistent(start, deaths)) {
       if (work.hasStalled()) {
         throw JobFailed.retry(
             ProblemCode.START_TIMEOUT,
@@ -188,7 +191,10 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     }
   }
 
-  private boolean isAnswering(long start, long deaths) throws JobFailed, IOException {
+  private boolean isConsistent(long start, long deaths) throws JobFailed, IOException {
+    if (server.isStarting()) {
+      return server.warmStandby().isPresent();
+    }
     try {
       server.sql().run("SELECT 1");
       return true;

@@ -55,10 +55,12 @@ public record WalReceiverStop(ServerContext server, DataDirectory directory) {
       return;
     }
     if (!Versions.reloadsUpstream(server.layout())) {
-      if (!server.sql().value("SHOW primary_conninfo").isEmpty()) {
+      if (server.isStarting()
+          ? config.needsReload()
+          : !server.setting("primary_conninfo").isEmpty()) {
         FastShutdown.stopOrKill(server);
       }
-    } else if (config.needsReload() || receiverIsThere()) {
+    } else if (config.needsReload() || !receivers().isEmpty()) {
       server.reloadSeen();
       endReceiver();
     }
@@ -94,6 +96,9 @@ public record WalReceiverStop(ServerContext server, DataDirectory directory) {
    * request for a receiver pending, and handles the reload signal before it makes another.
    */
   private boolean isAsleep() throws JobFailed {
+    if (server.isStarting()) {
+      return server.processes().ofRecovery().isAsleep();
+    }
     return server
         .sql()
         .isTrue(
@@ -102,15 +107,16 @@ public record WalReceiverStop(ServerContext server, DataDirectory directory) {
   }
 
   private boolean isGone(long start) throws JobFailed {
-    List<List<String>> receivers = server.sql().rows(RECEIVERS);
+    List<Long> receivers = receivers();
     if (!receivers.isEmpty() && server.waits().passed(start, PATIENCE)) {
-      receivers.forEach(
-          row -> server.processes().signal(Long.parseLong(row.getFirst()), Libc.SIGTERM));
+      receivers.forEach(pid -> server.processes().signal(pid, Libc.SIGTERM));
     }
     return receivers.isEmpty();
   }
 
-  private boolean receiverIsThere() throws JobFailed {
-    return !server.sql().rows(RECEIVERS).isEmpty();
+  private List<Long> receivers() throws JobFailed {
+    return server.isStarting()
+        ? server.processes().ofRecovery().receiver().stream().boxed().toList()
+        : server.sql().rows(RECEIVERS).stream().map(row -> Long.valueOf(row.getFirst())).toList();
   }
 }

@@ -14,7 +14,6 @@ import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /**
  * Ends the recovery of a {@link RestoredCopy} on a timeline of its own. No later start can then
@@ -22,12 +21,12 @@ import java.util.Optional;
  */
 record CopyPromotion(Layout live, ArchiveFetcher fetcher, CopyReplay replay) {
 
-  void promote(TimelineId timeline) throws JobFailed, IOException {
+  void promote(TimelineId timeline, Lsn position) throws JobFailed, IOException {
     CopyServer process = replay.process();
     for (int number = 2; number < timeline.number(); number++) {
       provideHistory(new TimelineId(number));
     }
-    process.endRecovery();
+    process.endRecovery(position);
     String segment =
         process.sql().rows("SELECT pg_walfile_name(pg_current_wal_lsn())").getFirst().getFirst();
     int actual = Integer.parseInt(segment, 0, 8, 16);
@@ -82,15 +81,6 @@ record CopyPromotion(Layout live, ArchiveFetcher fetcher, CopyReplay replay) {
       }
     }
     DataDirectory.of(server()).mark(server().layout().data());
-  }
-
-  /**
-   * Starts a copy that was promoted and shut down in recovery again, without the archive, and waits
-   * until it has replayed its own WAL.
-   */
-  void restart() throws JobFailed, IOException {
-    replay.process().start(Optional.empty(), ControlFile.read(server()).timeline());
-    replay.awaitEndOfWal();
   }
 
   private ArchiveStatus archive() {

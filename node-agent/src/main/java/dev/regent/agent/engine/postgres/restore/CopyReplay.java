@@ -2,16 +2,21 @@ package dev.regent.agent.engine.postgres.restore;
 
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.job.Waits;
+import dev.regent.agent.engine.postgres.server.ControlFile;
 import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.wal.FlushPosition;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Runs the recovery of a {@link RestoredCopy} up to its target, for as long as it makes progress.
@@ -19,26 +24,51 @@ import java.util.Optional;
 record CopyReplay(ServerContext server, CopyServer process) {
   static final Waits.Pace PACE = new Waits.Pace(Duration.ofMillis(150), Duration.ofMinutes(5));
 
-  /** The state of the copy's replay. */
+  private static final Pattern LAST_COMMIT =
+      Pattern.compile("last completed transaction was at log time ([\\d-]+) ([\\d:.+-]+)");
+
+  /** The state of the copy's replay. Unless it is paused or awaits WAL, its recovery has ended. */
   record Look(boolean isPaused, boolean awaitsWal, Lsn position, Optional<Instant> lastCommit) {}
 
   /**
-   * Starts the server, and returns the state in which replay has paused, or nothing if the server
-   * has exited.
+   * Starts the server, and returns its state at the target, or nothing if it has exited before.
+   *
+   * <p>PostgreSQL does not pause at a target if it accepts no connections there (A4). It ends its
+   * recovery instead, and then exits because of {@link Isolation#INSPECTION}.
    */
   Optional<Look> run(StopPoint target, TimelineId timeline) throws JobFailed, IOException {
     while (true) {
       process.start(Optional.of(target), timeline);
       await(() -> look().filter(Look::isPaused).isPresent());
       if (!process.needsHigherSettings()) {
-        return look();
+        return process.isRunning() ? look() : ended(timeline);
       }
       process.stop();
     }
   }
 
-  /** Waits until the server has replayed all the WAL that it can get, or has exited. */
-  void awaitEndOfWal() throws JobFailed, IOException {
+  private Optional<Look> ended(TimelineId followed) throws JobFailed, IOException {
+    TimelineId timeline = ControlFile.read(server).timeline();
+    if (timeline.compareTo(followed) <= 0) {
+      return Optional.empty();
+    }
+    Matcher logged = LAST_COMMIT.matcher(process.lastErrors());
+    Optional<Instant> lastCommit =
+        logged.find()
+            ? Optional.of(OffsetDateTime.parse(logged.group(1) + "T" + logged.group(2)).toInstant())
+            : Optional.empty();
+    return new FlushPosition(server.layout())
+        .history(timeline)
+        .begin()
+        .map(fork -> new Look(false, false, fork, lastCommit));
+  }
+
+  /**
+   * Starts a copy that was promoted and has stopped in recovery again, without the archive, and
+   * waits until it has replayed its own WAL, or has exited.
+   */
+  void restart() throws JobFailed, IOException {
+    process.start(Optional.empty(), ControlFile.read(server).timeline());
     await(() -> look().filter(Look::awaitsWal).isPresent());
   }
 
@@ -66,7 +96,7 @@ record CopyReplay(ServerContext server, CopyServer process) {
 
   /** Returns the state of the replay, or nothing while the server accepts no connection. */
   Optional<Look> look() throws JobFailed, IOException {
-    if (!process.isConsistent()) {
+    if (!process.acceptsConnections()) {
       return Optional.empty();
     }
     try {

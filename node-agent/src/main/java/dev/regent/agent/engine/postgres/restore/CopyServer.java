@@ -11,6 +11,7 @@ import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.postgres.side.Isolation;
 import dev.regent.agent.engine.postgres.side.SideServer;
 import dev.regent.agent.engine.postgres.sql.PlainSql;
+import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
@@ -54,6 +55,13 @@ final class CopyServer {
    * not use the archive.
    */
   void start(Optional<StopPoint> target, TimelineId timeline) throws JobFailed, IOException {
+    aimAt(target, timeline);
+    // Without standby mode, a recovery that misses its target fails instead of waiting.
+    launch(Isolation.INSPECTION, target.isEmpty());
+  }
+
+  /** Chooses the WAL that the next start replays. */
+  void aimAt(Optional<StopPoint> target, TimelineId timeline) throws IOException {
     recovery = new LinkedHashMap<>();
     recovery.put("restore_command", target.isPresent() ? restoreCommand : "exit 1");
     recovery.put("recovery_target_timeline", timeline.toString());
@@ -62,8 +70,6 @@ final class CopyServer {
       recovery.put("recovery_target_inclusive", stop.isInclusive() ? "on" : "off");
     });
     server.files().deleteUnsynced(log());
-    // Without standby mode, a recovery that misses its target fails instead of waiting.
-    launch(Isolation.INSPECTION, target.isEmpty());
   }
 
   /**
@@ -71,23 +77,23 @@ final class CopyServer {
    * chooses. The server is restarted for this, because only a restart can turn off the background
    * workers, which would otherwise run the scheduled jobs of extensions.
    */
-  void endRecovery() throws JobFailed, IOException {
-    String paused = replayed();
+  void endRecovery(Lsn expected) throws JobFailed, IOException {
     stop();
     launch(Isolation.PROMOTION, false);
     if (!process.awaitReady()) {
       throw RestoredCopy.failed(
           "the copy's promotion failed: %s; see %s".formatted(lastErrors(), log()));
     }
-    String ended = replayed();
-    if (!ended.equals(paused)) {
+    Lsn ended = replayed();
+    if (!ended.equals(expected)) {
       throw RestoredCopy.failed(
-          "the copy's recovery ended at %s instead of %s; see %s".formatted(ended, paused, log()));
+          "the copy's recovery ended at %s instead of %s; see %s"
+              .formatted(ended, expected, log()));
     }
   }
 
-  private String replayed() throws IOException {
-    return sql().rows("SELECT pg_last_wal_replay_lsn()").getFirst().getFirst();
+  Lsn replayed() throws IOException {
+    return Lsn.parse(sql().rows("SELECT pg_last_wal_replay_lsn()").getFirst().getFirst());
   }
 
   private void launch(Isolation isolation, boolean waits) throws JobFailed, IOException {
@@ -140,8 +146,7 @@ final class CopyServer {
     return process.isRunning();
   }
 
-  /** Returns whether the server accepts connections, which it does once it is consistent. */
-  boolean isConsistent() throws IOException {
+  boolean acceptsConnections() {
     return process.isReady();
   }
 

@@ -43,6 +43,9 @@ public final class RestoredCopy {
   private TimelineId archived = TimelineId.NONE;
   private TablespaceMap mappings = TablespaceMap.NONE;
 
+  /** The target of the last restore, if the copy could not pause there (A4). */
+  private Optional<TargetRestore.Reached> passed = Optional.empty();
+
   RestoredCopy(ServerContext live, CopyFiles files, ArchiveFetcher fetcher) {
     this.live = live;
     this.files = files;
@@ -83,9 +86,9 @@ public final class RestoredCopy {
   }
 
   /**
-   * Restores the copy, and returns when it has paused at the target, closed to clients. If the
-   * repository's list of backups and WAL already shows that the target cannot be reached, the
-   * target is refused before an existing copy is touched.
+   * Restores the copy, and returns when it is at the target, closed to clients. If the repository's
+   * list of backups and WAL already shows that the target cannot be reached, the target is refused
+   * before an existing copy is touched.
    *
    * @param history the timeline to follow; by default the newest one in the archive
    */
@@ -95,19 +98,27 @@ public final class RestoredCopy {
       RestoreSource source = RestoreSource.find(tool, target, history);
       requireOwn(source.current().systemId());
       archived = source.highestTimeline();
-      return new TargetRestore(live, files, fetcher, process, replay, progress, mappings)
-          .run(target, source);
+      passed = Optional.empty();
+      TargetRestore.Reached reached = targetRestore().run(target, source);
+      passed = Optional.of(reached).filter(one -> !one.isPaused());
+      return reached.point();
     } catch (BackupFailed failed) {
       throw failed(failed.reason());
     }
   }
 
-  /** Makes sure that the copy is paused at a point that an earlier restore has reported. */
+  private TargetRestore targetRestore() {
+    return new TargetRestore(live, files, fetcher, process, replay, progress, mappings);
+  }
+
+  /** Makes sure that the copy can be promoted at a point that an earlier restore has reported. */
   void returnTo(RestorePoint point, RestoreTarget target, TimelineId timeline)
       throws JobFailed, IOException {
-    Optional<Lsn> paused =
-        replay.look().filter(CopyReplay.Look::isPaused).map(CopyReplay.Look::position);
-    if (paused.equals(Optional.of(point.position().lsn()))) {
+    Optional<Lsn> current =
+        passed.isPresent()
+            ? Optional.of(passed.get().point().position().lsn())
+            : replay.look().filter(CopyReplay.Look::isPaused).map(CopyReplay.Look::position);
+    if (current.equals(Optional.of(point.position().lsn()))) {
       requireRepository();
       return;
     }
@@ -173,10 +184,10 @@ public final class RestoredCopy {
     if (process.sql().rows("SELECT 1 FROM pg_locks WHERE mode = 'AccessExclusiveLock'").isEmpty()) {
       return;
     }
-    live.files().write(files.targetNote(), "recovery has ended");
-    process.endRecovery();
+    live.files().write(files.targetNote(), TargetRestore.RECOVERY_ENDED);
+    process.endRecovery(process.replayed());
     process.stop();
-    promotion().restart();
+    replay.restart();
   }
 
   /** Checks that every database opens, and admits the clients that the live server admits. */
@@ -201,8 +212,19 @@ public final class RestoredCopy {
   public void promote(TimelineId timeline) throws JobFailed, IOException {
     new CopyVersion(live, server).requireSameSystem();
     live.files().delete(files.targetNote());
-    promotion().promote(timeline);
+    promotion().promote(timeline, passed.isPresent() ? repeat(passed.get()) : process.replayed());
     new DatabaseCheck(server, process.sql()).run();
+  }
+
+  /** Takes the copy off its throwaway timeline, and returns where its next recovery must end. */
+  private Lsn repeat(TargetRestore.Reached reached) throws JobFailed, IOException {
+    try {
+      targetRestore().prepareRepetition(reached);
+    } catch (BackupFailed failed) {
+      throw failed(failed.reason());
+    }
+    passed = Optional.empty();
+    return reached.point().position().lsn();
   }
 
   /** Shuts a promoted copy down. It is then a data directory that Regent can start. */
@@ -212,7 +234,7 @@ public final class RestoredCopy {
 
   /** Moves a finished copy on to a later timeline. */
   void promoteAgain(TimelineId timeline) throws JobFailed, IOException {
-    promotion().restart();
+    replay.restart();
     promote(timeline);
   }
 

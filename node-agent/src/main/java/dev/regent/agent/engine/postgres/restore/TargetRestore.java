@@ -35,12 +35,23 @@ record TargetRestore(
     CopyReplay replay,
     CopyProgress progress,
     TablespaceMap mappings) {
-  /** Returns when the copy has paused at the target. */
-  RestorePoint run(RestoreTarget target, RestoreSource source)
+  /** The note of a copy whose files can be reused, but whose replay cannot be resumed. */
+  static final String RECOVERY_ENDED = "recovery has ended";
+
+  /**
+   * A target that the copy has reached.
+   *
+   * @param isPaused false if recovery has ended there, and the copy is on a throwaway timeline
+   */
+  record Reached(
+      RestorePoint point, Backup backup, StopPoint stop, TimelineId timeline, boolean isPaused) {}
+
+  /** Returns when the copy is at the target, and accepts connections. */
+  Reached run(RestoreTarget target, RestoreSource source)
       throws JobFailed, IOException, BackupFailed {
     Order order = new Order(target, source.timeline(), source.catalog());
     List<Backup> backups = candidates(order);
-    Optional<RestorePoint> point = resume(order);
+    Optional<Reached> point = resume(order);
     for (int i = 0; point.isEmpty() && i < backups.size(); i++) {
       point = restore(order, backups.get(i));
       if (point.isEmpty() && !process.lastErrors().matches(".*recovery (target|stop point).*")) {
@@ -51,6 +62,13 @@ record TargetRestore(
       throw missed(order, backups.getLast());
     }
     return point.get();
+  }
+
+  /** Restores the backup again, so that the copy's next start replays up to the same point. */
+  void prepareRepetition(Reached reached) throws JobFailed, IOException, BackupFailed {
+    process.stop();
+    restoreFiles(reached.backup());
+    process.aimAt(Optional.of(reached.stop()), reached.timeline());
   }
 
   private record Order(RestoreTarget target, TimelineId timeline, Catalog catalog) {}
@@ -85,7 +103,7 @@ record TargetRestore(
   }
 
   /** Continues the replay of an existing copy, if it has not passed the target. */
-  private Optional<RestorePoint> resume(Order order) throws JobFailed, IOException, BackupFailed {
+  private Optional<Reached> resume(Order order) throws JobFailed, IOException, BackupFailed {
     List<String> note = live.files().read(files.targetNote()).orElse("").lines().toList();
     Layout layout = fetcher.copy().layout();
     boolean isInRecovery =
@@ -114,7 +132,7 @@ record TargetRestore(
         : target.text().equals(reached);
   }
 
-  private Optional<RestorePoint> restore(Order order, Backup backup)
+  private Optional<Reached> restore(Order order, Backup backup)
       throws JobFailed, IOException, BackupFailed {
     restoreFiles(backup);
     return replay(order, backup, stopPoint(order), Optional.empty());
@@ -147,34 +165,41 @@ record TargetRestore(
    * Replays the archive up to the stop point, and returns the point that was reached, or nothing if
    * the server exits before it.
    */
-  private Optional<RestorePoint> replay(
+  private Optional<Reached> replay(
       Order order, Backup backup, StopPoint stop, Optional<Instant> earlierCommit)
       throws JobFailed, IOException, BackupFailed {
     String note =
         String.join("\n", backup.label(), order.timeline().toString(), order.target().text(), "");
     live.files().write(files.targetNote(), note);
-    Optional<CopyReplay.Look> reached = replay.run(stop, order.timeline());
-    if (reached.isEmpty()) {
+    Optional<CopyReplay.Look> look = replay.run(stop, order.timeline());
+    if (look.isEmpty()) {
       fetcher.requireDelivered(process.lastErrors());
       live.files().delete(files.targetNote());
       return Optional.empty();
     }
-    // The note file is what allows a later restore to resume this replay. Delete it during the
-    // following check, so that a copy that has left the wanted timeline history is never resumed.
+    // The note allows a later restore to resume this replay. It is deleted during the following
+    // check, so that a copy that has left the wanted timeline history is never resumed.
     live.files().delete(files.targetNote());
     WalArchive archive = order.catalog().archive();
-    Lsn lsn = reached.get().position();
+    Lsn lsn = look.get().position();
     WalPosition end = new WalPosition(archive.history(order.timeline()).ownerOf(lsn), lsn);
     WalFiles wal = new WalFiles(fetcher.copy().layout().wal(), archive.segmentBytes());
     ReplayedWal replayed = ReplayedWal.upTo(fetcher.copy(), wal, end, order.timeline());
-    Optional<Instant> lastCommit = reached.get().lastCommit().or(() -> earlierCommit);
-    live.files().write(files.targetNote(), note + lastCommit.map(Instant::toString).orElse(""));
-    Optional<Lsn> drop = new UnfinishedDrops(process.sql(), replayed).earlierStop(backup);
+    Optional<Instant> lastCommit = look.get().lastCommit().or(() -> earlierCommit);
+    boolean isPaused = look.get().isPaused();
+    if (isPaused) {
+      live.files().write(files.targetNote(), note + lastCommit.map(Instant::toString).orElse(""));
+    } else {
+      live.files().write(files.targetNote(), RECOVERY_ENDED);
+      replay.restart();
+    }
+    Optional<Lsn> drop = new UnfinishedDrops(process.sql(), replayed, isPaused).earlierStop(backup);
     if (drop.isPresent()) {
       restoreFiles(backup);
       return replay(order, backup, StopPoint.beforeRecord(drop.get()), Optional.empty());
     }
-    return Optional.of(new RestorePoint(end, lastCommit, backup.label()));
+    RestorePoint point = new RestorePoint(end, lastCommit, backup.label());
+    return Optional.of(new Reached(point, backup, stop, order.timeline(), isPaused));
   }
 
   private JobFailed missed(Order order, Backup oldest) throws IOException {

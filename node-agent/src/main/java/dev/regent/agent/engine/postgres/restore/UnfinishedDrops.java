@@ -19,14 +19,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the databases and tablespaces that a {@link RestoredCopy} has lost to a DROP that had not
- * committed at the recovery target (B6). The copy's replay must be paused at that target.
+ * committed at the recovery target (B6). The copy must be at that target.
  *
  * <p>{@code DROP DATABASE} marks its database as invalid and deletes the files before it commits,
  * and {@code DROP TABLESPACE} deletes its directory first. Recovery to a target time stops only at
  * the first commit after that time, so it can replay those steps even if they came long after the
  * target.
+ *
+ * @param isPaused false if recovery has ended, which makes every open transaction look aborted
  */
-record UnfinishedDrops(PlainSql sql, ReplayedWal wal) {
+record UnfinishedDrops(PlainSql sql, ReplayedWal wal, boolean isPaused) {
   private static final Logger LOG = LoggerFactory.getLogger(UnfinishedDrops.class);
 
   /** Matches the WAL records of transaction outcomes that may have been reported to a client. */
@@ -102,7 +104,8 @@ record UnfinishedDrops(PlainSql sql, ReplayedWal wal) {
               .formatted(row.get(1), row.get(2), row.get(3));
       // Search the WAL even if the row shows no transaction, because the DROP may get its
       // transaction ID only after it has marked the database.
-      Optional<Drop> drop = row.get(4).equals("aborted") ? Optional.empty() : find(object, mark);
+      Optional<Drop> drop =
+          isPaused && row.get(4).equals("aborted") ? Optional.empty() : find(object, mark);
       if (drop.isPresent()) {
         drops.add(drop.get());
       } else if (row.get(4).equals("in progress")) {

@@ -16,6 +16,7 @@ import dev.regent.config.postgres.FileSyntaxException;
 import dev.regent.config.postgres.PostgresConf;
 import dev.regent.config.settings.parameters.RemovedSettings;
 import dev.regent.config.settings.parameters.ServerParameters;
+import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.SyncRule;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -93,7 +95,9 @@ public final class ConfigFiles {
     writeSettings(major);
     writeDynamic(dynamic);
     writeHba(false);
-    removeReservedFromAutoConf();
+    // These would override Regent's own settings.
+    removeFromAutoConf(name ->
+        ServerParameters.isOwned(name) || new ServerTls(settings).fixed().containsKey(name));
   }
 
   /**
@@ -251,6 +255,11 @@ public final class ConfigFiles {
             Quote.conninfo(RegentSettings.ofWalSender(settings)));
   }
 
+  /** Returns whether the dynamic file makes the server stream from this address. */
+  public boolean isUpstream(Endpoint endpoint) throws IOException {
+    return dynamic().conninfo().startsWith(Quote.hostAndPort(endpoint) + " ");
+  }
+
   /** Returns a connection string for replication. The password is in the passfile. */
   public String conninfo(Upstream upstream, ReplicationClient client) {
     return conninfo(upstream, RolePasswords.REPLICATION_ROLE)
@@ -288,17 +297,15 @@ public final class ConfigFiles {
     return used;
   }
 
-  /** Removes Regent's own settings from postgresql.auto.conf, which would override them. */
-  private void removeReservedFromAutoConf() throws IOException {
+  /** Removes the settings with these names from postgresql.auto.conf. */
+  public void removeFromAutoConf(Predicate<String> isRemoved) throws IOException {
     Path auto = layout.data().resolve("postgresql.auto.conf");
     if (!files.isRegularFile(auto)) {
       return;
     }
     String kept =
         lines(files.read(auto).orElse(""))
-            .filter(line -> !ServerParameters.isOwned(line.split("=", 2)[0].strip()))
-            .filter(
-                line -> !new ServerTls(settings).fixed().containsKey(line.split("=", 2)[0].strip()))
+            .filter(line -> !isRemoved.test(line.split("=", 2)[0].strip()))
             .map(line -> line + "\n")
             .collect(Collectors.joining());
     files.writeIfDifferent(auto, kept);

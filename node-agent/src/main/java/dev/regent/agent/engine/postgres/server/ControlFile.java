@@ -54,9 +54,15 @@ public record ControlFile(
 
   /** Reads the control file for a periodic check, which may overlap with a job. */
   public static ControlFile readBeside(ServerContext server) throws JobFailed, IOException {
+    return readBeside(server, "pg_controldata-check");
+  }
+
+  /**
+   * Callers that may overlap use different names, because the output goes to a file of that name.
+   */
+  static ControlFile readBeside(ServerContext server, String name) throws JobFailed, IOException {
     List<String> command = command(server, server.layout().data());
-    return parse(
-        server.helpers().runBeside(Tool.other("pg_controldata-check"), command, "", LIMIT));
+    return parse(server.helpers().runBeside(Tool.other(name), command, "", LIMIT));
   }
 
   private static List<String> command(ServerContext server, Path directory) {
@@ -77,6 +83,25 @@ public record ControlFile(
         Lsn.parse(field(fields, "Latest checkpoint location")),
         Long.parseLong(field(fields, "Bytes per WAL segment")),
         fields);
+  }
+
+  /** Returns the position at which recovery begins, unless there is a backup_label. */
+  public Lsn redo() {
+    return position("Latest checkpoint's REDO location");
+  }
+
+  /** Returns the position that replay must reach before the server is consistent. */
+  Lsn minRecoveryPoint() {
+    return position("Minimum recovery ending location");
+  }
+
+  /** Returns whether recovery has yet to replay the end of a base backup or a rewind. */
+  boolean awaitsEndOfBackup() {
+    return !position("Backup start location").equals(Lsn.ZERO);
+  }
+
+  private Lsn position(String name) {
+    return Lsn.parse(fields.getOrDefault(name, "0/0"));
   }
 
   /** Returns whether the server has written everything that a clean shutdown writes. */

@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -60,6 +61,7 @@ public record ServerContext(
     AtomicBoolean needsRoom,
     CopyProgress copying,
     StartValues startValues,
+    WarmStandby warm,
     FileWriters writers) {
 
   /** Tests whether the session has read the configuration files since a point in time. */
@@ -103,6 +105,7 @@ public record ServerContext(
         new AtomicBoolean(),
         new CopyProgress(layout, files),
         new StartValues(),
+        new WarmStandby(),
         new FileWriters());
   }
 
@@ -147,11 +150,32 @@ public record ServerContext(
         needsRoom,
         new CopyProgress(place, own),
         new StartValues(),
+        new WarmStandby(),
         writers);
   }
 
   public SqlSession sql() throws JobFailed {
     return sessions.working();
+  }
+
+  /**
+   * Returns whether the server runs but has not begun to accept connections. It can stay so for
+   * hours ({@link WarmStandby}), so a job on a standby must work without SQL while this is true.
+   */
+  public boolean isStarting() {
+    return processes.startingPostmaster().isPresent();
+  }
+
+  /** Returns the state of a standby that has recovered, but accepts no connections (A4). */
+  public Optional<WarmStandby.State> warmStandby() throws JobFailed, IOException {
+    return warm.of(this);
+  }
+
+  /** Returns a setting's value. Without SQL, it is the one that the configuration files give. */
+  public String setting(String name) throws JobFailed, IOException {
+    return processes.readyPostmaster().isPresent()
+        ? sql().value("SELECT current_setting(?)", name)
+        : startValue(name);
   }
 
   /** Returns the value that a setting would have if the server started now. */
@@ -168,7 +192,28 @@ public record ServerContext(
   }
 
   public void reload() throws JobFailed {
-    var _ = requestReload();
+    if (isStarting()) {
+      reloadWithoutSql();
+    } else {
+      var _ = requestReload();
+    }
+  }
+
+  /**
+   * Reloads a server that refuses logins. The postmaster handles a pending SIGHUP, and passes it on
+   * to its children, before it accepts another connection. Even a refusal therefore proves that.
+   */
+  private void reloadWithoutSql() throws JobFailed {
+    WorkCounter.RELOADS.add();
+    processes.signalPostmaster(Libc.SIGHUP);
+    try {
+      sessions.fresh().close();
+    } catch (JobFailed.Sql refused) {
+      if (!refused.state().equals(JobFailed.Sql.CANNOT_CONNECT_NOW)) {
+        throw refused;
+      }
+    }
+    config.markLoaded();
   }
 
   /** Requests a reload, and returns the server's time of the request. */
@@ -190,6 +235,10 @@ public record ServerContext(
    * children before it forks that backend, so every process has its SIGHUP by then.
    */
   public void reloadProven() throws JobFailed, IOException {
+    if (isStarting()) {
+      reloadWithoutSql();
+      return;
+    }
     String before = requestReload();
     if (!waits.until(() -> isLoadedSince(before), STEP, RELOAD_LIMIT)) {
       throw JobFailed.retry(
@@ -211,6 +260,11 @@ public record ServerContext(
    * Reloads like {@link #reloadSeen()}, and runs {@code signaled} between the request and the wait.
    */
   public void reloadSeen(Runnable signaled) throws JobFailed, IOException {
+    if (isStarting()) {
+      reloadWithoutSql();
+      signaled.run();
+      return;
+    }
     String before = requestReload();
     signaled.run();
 
@@ -245,6 +299,9 @@ public record ServerContext(
    * pg_stat_activity, because the view takes milliseconds to plan.
    */
   public void endClients() throws JobFailed {
+    if (isStarting()) {
+      return;
+    }
     sql()
         .run(
             "SELECT pg_terminate_backend(pid) FROM pg_stat_get_activity(NULL)"
@@ -254,10 +311,10 @@ public record ServerContext(
   }
 
   public boolean isInRecovery() throws JobFailed {
-    return sql().isTrue("SELECT pg_is_in_recovery()");
+    return isStarting() || sql().isTrue("SELECT pg_is_in_recovery()");
   }
 
-  /** Fails the job unless the server answers and is in recovery. */
+  /** Fails the job unless the server runs and is in recovery. */
   public void requireRecovery() throws JobFailed {
     if (!isInRecovery()) {
       throw JobFailed.stop(
@@ -280,6 +337,17 @@ public record ServerContext(
 
   /** Returns the end of the last complete WAL record of a server in recovery. */
   public WalPosition end() throws JobFailed, IOException {
-    return new FlushPosition(layout).look(sql());
+    Optional<WarmStandby.State> state = warmStandby();
+    while (state.isPresent() && !state.get().isScanned()) {
+      Waits.pause(Duration.ZERO);
+      state = warmStandby();
+    }
+    return state.isPresent() ? state.get().end() : new FlushPosition(layout).look(sql());
+  }
+
+  /** Returns the replay position of a server in recovery. */
+  public Lsn replayed() throws JobFailed, IOException {
+    Optional<WarmStandby.State> state = warmStandby();
+    return state.isPresent() ? state.get().replayed() : lsn("pg_last_wal_replay_lsn()");
   }
 }

@@ -29,7 +29,6 @@ public final class SideServer {
       new Waits.Pace(Duration.ofMillis(20), Duration.ofMinutes(5));
   private static final Duration KILL_LIMIT = Duration.ofSeconds(30);
   private static final int LOG_TAIL_BYTES = 16_384;
-  private static final int STATUS_LINE = 7;
 
   private final ServerContext server;
   private Optional<Process> postmaster = Optional.empty();
@@ -81,14 +80,8 @@ public final class SideServer {
   }
 
   /** Returns whether the server accepts connections. */
-  public boolean isReady() throws IOException {
-    return isRunning()
-        && server
-            .files()
-            .read(server.layout().postmasterPid())
-            .flatMap(text -> text.lines().skip(STATUS_LINE).findFirst())
-            .filter(status -> status.strip().equals("ready"))
-            .isPresent();
+  public boolean isReady() {
+    return isRunning() && server.processes().readyPostmaster().isPresent();
   }
 
   /** Waits while the start makes progress, and returns whether the server accepts connections. */

@@ -54,7 +54,7 @@ public final class SlotTakeover {
    * open through the promotion. The server must already refuse new clients.
    */
   public void disconnectConsumers() throws JobFailed {
-    if (notes.hasLogical()) {
+    if (notes.hasLogical() && !server.isStarting()) {
       server
           .sql()
           .run(

@@ -1,6 +1,7 @@
 package dev.regent.agent.engine.postgres.standby;
 
 import dev.regent.agent.engine.postgres.archive.ArchiveGate;
+import dev.regent.agent.engine.postgres.archive.RestoreCommand;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.layout.Layout;
 import dev.regent.agent.engine.postgres.process.Tool;
@@ -84,8 +85,7 @@ record BackupCopy(ServerContext server) {
   /** Removes the program's {@code restore_command} once the standby streams. */
   void finish() throws JobFailed, IOException {
     new ArchiveGate(server).close();
-    server.sql().run("ALTER SYSTEM RESET restore_command");
-    server.reloadProven();
+    server.config().removeFromAutoConf(RestoreCommand.SETTING::equals);
     server.files().delete(Layout.restoredMarker(server.layout().data()));
   }
 

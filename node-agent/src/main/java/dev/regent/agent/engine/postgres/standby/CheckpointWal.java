@@ -48,7 +48,7 @@ record CheckpointWal(ServerContext server) {
     ControlFile control = ControlFile.read(server);
     // If the last checkpoint came after the fork, all segments are kept, because only pg_rewind can
     // find the last common checkpoint.
-    Lsn from = control.checkpoint().isAtLeast(fork) ? Lsn.ZERO : RecoveryWalCheck.redoOf(control);
+    Lsn from = control.checkpoint().isAtLeast(fork) ? Lsn.ZERO : control.redo();
     TimelineHistory history = upstream.history();
     Set<String> theirs =
         upstream.session().rows("SELECT name FROM pg_ls_waldir()").stream()

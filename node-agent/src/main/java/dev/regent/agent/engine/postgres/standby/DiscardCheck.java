@@ -106,7 +106,7 @@ record DiscardCheck(Rejoin rejoin, Job.Follow job, UpstreamServer upstream) {
    */
   private boolean mayHaveCommits(Lineage lineage, Lsn end) throws JobFailed, IOException {
     ServerContext server = rejoin.server();
-    WalFiles wal = new WalFiles(layout().wal(), FlushPosition.segmentBytes(server.sql()));
+    WalFiles wal = new WalFiles(layout().wal(), FlushPosition.segmentBytes(upstream.session()));
     Lsn begin = lineage.forks().getLast().lsn();
     List<String> command =
         List.of(

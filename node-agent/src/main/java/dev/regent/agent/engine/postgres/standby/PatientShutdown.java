@@ -10,12 +10,12 @@ import java.time.Duration;
 /**
  * Stops a standby cleanly, and waits for its last restartpoint for as long as that makes progress.
  */
-record PatientShutdown(ServerContext server) {
+public record PatientShutdown(ServerContext server) {
   private static final Duration STEP = Duration.ofSeconds(1);
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   /** Returns false if the shutdown made no progress, so that the server had to be killed. */
-  boolean stopOrKill() throws JobFailed, IOException {
+  public boolean stopOrKill() throws JobFailed, IOException {
     WorkWatch work = new WorkWatch(server.waits(), server.processes()::left, PATIENCE);
     while (!FastShutdown.stop(server, STEP)) {
       if (work.hasStalled()) {

@@ -21,12 +21,8 @@ record RecoveryWalCheck(ServerContext server) {
   private static final int TIMELINE_DIGITS = 8;
 
   private static final String FIRST = "Latest checkpoint's REDO WAL file";
-  private static final String REDO = "Latest checkpoint's REDO location";
-  private static final Pattern LABEL_START = Pattern.compile("START WAL LOCATION: (\\w+/\\w+)");
 
-  static Lsn redoOf(ControlFile control) {
-    return Lsn.parse(control.fields().getOrDefault(REDO, "0/0"));
-  }
+  private static final Pattern LABEL_START = Pattern.compile("START WAL LOCATION: (\\w+/\\w+)");
 
   /**
    * Returns the LSN at which recovery begins. It is read from backup_label, or from the control
@@ -35,7 +31,7 @@ record RecoveryWalCheck(ServerContext server) {
   Lsn beginning() throws JobFailed, IOException {
     Path label = server.layout().data().resolve("backup_label");
     Matcher start = LABEL_START.matcher(server.files().read(label).orElse(""));
-    return start.find() ? Lsn.parse(start.group(1)) : redoOf(ControlFile.read(server));
+    return start.find() ? Lsn.parse(start.group(1)) : ControlFile.read(server).redo();
   }
 
   /**

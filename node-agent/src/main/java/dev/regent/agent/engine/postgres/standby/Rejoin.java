@@ -166,13 +166,16 @@ public record Rejoin(
       throws JobFailed, IOException {
     if (!unarchived.waiting().isEmpty()
         && directory.isWhole()
-        && (!isConsistent() || modes.contains(server.sql().value("SHOW archive_mode")))) {
+        && (!isConsistent() || modes.contains(server.setting("archive_mode")))) {
       unarchived.keepWaiting(primary.history());
     }
   }
 
-  /** Tests for consistency with a login, since a server in recovery accepts none before that. */
-  private boolean isConsistent() throws IOException {
+  /** A server in recovery accepts no login before it is consistent, and sometimes not even then. */
+  private boolean isConsistent() throws JobFailed, IOException {
+    if (server.warmStandby().isPresent()) {
+      return true;
+    }
     if (server.processes().postmaster().isEmpty()) {
       return false;
     }

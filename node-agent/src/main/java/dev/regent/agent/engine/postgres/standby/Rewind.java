@@ -66,7 +66,7 @@ record Rewind(ServerContext server, DataDirectory directory) {
             .history()
             .divergence(new FlushPosition(server.layout()).history(end.timeline()))
             .orElse(new WalPosition(end.timeline(), end.lsn()));
-    long segmentBytes = FlushPosition.segmentBytes(server.sql());
+    long segmentBytes = FlushPosition.segmentBytes(upstream.session());
     if (upstream.session().database().equals(MaintenanceDatabase.USUAL)) {
       Roles.allowRewind(upstream.session());
     }

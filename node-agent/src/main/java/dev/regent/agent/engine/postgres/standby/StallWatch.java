@@ -5,6 +5,7 @@ import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.layout.PostgresSettings;
 import dev.regent.agent.engine.postgres.server.PeriodicChecks;
 import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.server.WarmStandby;
 import dev.regent.agent.engine.postgres.sql.SqlSession;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.report.ProblemCode;
@@ -197,7 +198,7 @@ public final class StallWatch implements PeriodicChecks.Check {
 
   private boolean isStall(JobFailed failure) throws JobFailed, IOException {
     if (failure.code() == ProblemCode.NOT_STREAMING) {
-      return server.waits().until(() -> server.sql().isTrue(WAITS_FOR_WAL), STEP, SAMPLING);
+      return server.waits().until(this::waitsForWal, STEP, SAMPLING);
     }
     // A copy is no remedy for a server that dies before its recovery, as with an invalid setting.
     return failure.code() == ProblemCode.START_TIMEOUT
@@ -205,13 +206,18 @@ public final class StallWatch implements PeriodicChecks.Check {
             && String.valueOf(failure.getMessage()).contains("startup process (PID"));
   }
 
+  private boolean waitsForWal() throws JobFailed, IOException {
+    Optional<WarmStandby.State> warm = server.warmStandby();
+    return warm.isPresent() ? warm.get().awaitsWal() : server.sql().isTrue(WAITS_FOR_WAL);
+  }
+
   /**
-   * Returns the standby's replay LSN or, if it accepts no connections yet, the flush LSN that the
+   * Returns the standby's replay LSN or, if it is not consistent yet, the flush LSN that the
    * primary shows for it.
    */
-  private Lsn position(UpstreamServer upstream) throws JobFailed {
+  private Lsn position(UpstreamServer upstream) throws JobFailed, IOException {
     try {
-      return server.lsn("pg_last_wal_replay_lsn()");
+      return server.replayed();
     } catch (JobFailed.Sql notConsistent) {
       List<List<String>> senders =
           upstream

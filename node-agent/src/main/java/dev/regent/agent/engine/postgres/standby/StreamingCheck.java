@@ -8,6 +8,7 @@ import dev.regent.agent.engine.postgres.recovery.RecoveryMinimums;
 import dev.regent.agent.engine.postgres.recovery.Replay;
 import dev.regent.agent.engine.postgres.server.RegentSettings;
 import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.server.WarmStandby;
 import dev.regent.agent.engine.postgres.sql.WalSenderLimit;
 import dev.regent.agent.engine.postgres.wal.FlushPosition;
 import dev.regent.protocol.Lsn;
@@ -40,6 +41,10 @@ record StreamingCheck(ServerContext server, Optional<Upstream> through) {
     if (through.isEmpty()) {
       WalSenderLimit.makeRoomFor(upstream.session(), server.settings().node());
     }
+    if (server.isStarting()) {
+      // Without SQL, only the WAL that arrives shows that the standby streams.
+      upstream.writeRecord();
+    }
     Lsn target = upstream.flushed();
     boolean follows =
         server
@@ -49,22 +54,29 @@ record StreamingCheck(ServerContext server, Optional<Upstream> through) {
       throw JobFailed.retry(
           ProblemCode.NOT_STREAMING,
           "replication has made no progress towards %s of %s; it is at %s"
-              .formatted(target, upstream.upstream().node(), reached()));
+              .formatted(target, upstream.upstream().node(), server.replayed()));
     }
   }
 
-  private long done() throws JobFailed {
-    return server.lsn("pg_last_wal_receive_lsn()").value() + new Replay(server).done();
+  private long done() throws JobFailed, IOException {
+    Lsn received =
+        server.isStarting() ? server.end().lsn() : server.lsn("pg_last_wal_receive_lsn()");
+    return received.value() + new Replay(server).done();
   }
 
   /**
    * Returns whether the standby streams from the upstream, directly or through the other standby.
    */
-  boolean isReceiving(Upstream upstream) throws JobFailed {
+  boolean isReceiving(Upstream upstream) throws JobFailed, IOException {
     return isReceivingFrom(upstream) || (through.isPresent() && isReceivingFrom(through.get()));
   }
 
-  private boolean isReceivingFrom(Upstream upstream) throws JobFailed {
+  private boolean isReceivingFrom(Upstream upstream) throws JobFailed, IOException {
+    Optional<WarmStandby.State> warm = server.warmStandby();
+    if (warm.isPresent()) {
+      return warm.get().receiving().equals(Optional.of(upstream.timeline()))
+          && server.config().isUpstream(upstream.endpoint());
+    }
     List<List<String>> rows =
         server
             .sql()
@@ -81,6 +93,10 @@ record StreamingCheck(ServerContext server, Optional<Upstream> through) {
   }
 
   private boolean follows(Upstream upstream, Lsn target) throws JobFailed, IOException {
+    Optional<WarmStandby.State> warm = server.warmStandby();
+    if (warm.isPresent()) {
+      return follows(warm.get(), upstream, target);
+    }
     // Except on a delayed standby, latest_end_lsn must show that the stream has reached the target.
     // The received LSN cannot always show that, because it does not advance while the stream
     // repeats WAL that is here already.
@@ -102,10 +118,15 @@ record StreamingCheck(ServerContext server, Optional<Upstream> through) {
     return follows;
   }
 
-  private String reached() throws JobFailed {
-    return server
-        .sql()
-        .row("SELECT pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()")
-        .toString();
+  /** The records that lead to the end of the WAL are linked, so that WAL has not diverged. */
+  private boolean follows(WarmStandby.State warm, Upstream upstream, Lsn target)
+      throws JobFailed, IOException {
+    if (RegentSettings.isDelayed(server.layout())) {
+      return isReceiving(upstream) || !warm.isExhausted();
+    }
+    return isReceiving(upstream)
+        && warm.end().timeline().equals(upstream.timeline())
+        && warm.end().lsn().isAtLeast(target)
+        && !upstream.promotedAt().isAtLeast(warm.replayed());
   }
 }

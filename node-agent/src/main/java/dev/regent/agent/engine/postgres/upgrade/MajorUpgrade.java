@@ -248,6 +248,8 @@ public final class MajorUpgrade {
     if (!server.waits().until(() -> replay.left() == 0, STEP, REPLAY_PATIENCE)) {
       replay.finish();
     }
+    // A standby that refused connections accepts them after the primary's shutdown checkpoint (A4).
+    var _ = server.waits().until(() -> !server.isStarting(), STEP, REPLAY_PATIENCE);
     checkpoint();
   }
 

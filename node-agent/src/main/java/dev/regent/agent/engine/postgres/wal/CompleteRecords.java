@@ -35,11 +35,11 @@ record CompleteRecords(PostgresFiles files, WalFiles wal, TimelineId timeline) {
     long limit = received.value();
     long start = limit - 1 - (limit - 1) % WalFiles.PAGE;
     for (; start > 0; start -= WalFiles.PAGE) {
-      Page page = read(start);
+      WalPage page = read(start);
       if (!page.isInPlace()) {
         return received;
       }
-      long end = page.lastEndBefore(limit);
+      long end = lastEndBefore(page, limit);
       if (end == start && page.overwrites()) {
         // The previous page began an abandoned record, whose remainder this page overwrites.
         limit = start;
@@ -51,7 +51,7 @@ record CompleteRecords(PostgresFiles files, WalFiles wal, TimelineId timeline) {
   }
 
   /** Reads a page. Bytes that the file lacks, or all of a missing file, are zero. */
-  private Page read(long start) throws IOException {
+  private WalPage read(long start) throws IOException {
     Path segment = wal.directory().resolve(wal.segmentName(timeline, new Lsn(start)));
     ByteBuffer bytes = ByteBuffer.allocate(WalFiles.PAGE).order(ByteOrder.nativeOrder());
     try {
@@ -59,61 +59,30 @@ record CompleteRecords(PostgresFiles files, WalFiles wal, TimelineId timeline) {
     } catch (NoSuchFileException notHere) {
       bytes.clear();
     }
-    return new Page(wal, start, bytes);
+    return new WalPage(start, bytes);
   }
 
-  /** A page of WAL, which starts with a header. */
-  private record Page(WalFiles wal, long start, ByteBuffer bytes) {
-    private static final int INFO = 2;
-    private static final int ADDRESS = 8;
-    private static final int REST = 16;
-    private static final int CONTINUES = 0x0001;
-    private static final int OVERWRITES = 0x0004;
-    private static final int OVERWRITES_UNTIL_18 = 0x0008;
-
-    /**
-     * PostgreSQL 18's XLOG_PAGE_MAGIC. Each page begins with this number, which is higher in each
-     * later version.
-     */
-    private static final int MAGIC_OF_18 = 0xD118;
-
-    /** Returns whether the page is neither blank nor left over from a recycled segment. */
-    boolean isInPlace() {
-      return bytes.getLong(ADDRESS) == start;
+  /**
+   * Returns the page's last record boundary up to the limit, or -1 if the page begins with the rest
+   * of a record that ends beyond the limit.
+   */
+  private long lastEndBefore(WalPage page, long limit) {
+    long end = page.rest() > 0 ? wal.end(page.start(), page.rest()) : page.start();
+    if (end > limit) {
+      return -1;
     }
-
-    boolean overwrites() {
-      boolean isAfter18 = Short.toUnsignedInt(bytes.getShort(0)) > MAGIC_OF_18;
-      return (bytes.getShort(INFO) & (isAfter18 ? OVERWRITES : OVERWRITES_UNTIL_18)) != 0;
-    }
-
-    /**
-     * Returns the last record boundary up to the limit, or -1 if the page begins with the rest of a
-     * record that ends beyond the limit.
-     */
-    long lastEndBefore(long limit) {
-      boolean continues = (bytes.getShort(INFO) & CONTINUES) != 0;
-      long end = continues ? wal.end(start, unsigned(REST)) : start;
-      if (end > limit) {
-        return -1;
+    while (end < Math.min(limit, page.start() + WalFiles.PAGE)) {
+      long length = page.lengthAt(wal.dataFrom(end));
+      if (length == 0) {
+        // A WAL switch record is followed by padding, which counts as part of that record.
+        return limit;
       }
-      while (end < Math.min(limit, start + WalFiles.PAGE)) {
-        long length = unsigned((int) (wal.dataFrom(end) - start));
-        if (length == 0) {
-          // A WAL switch record is followed by padding, which counts as part of that record.
-          return limit;
-        }
-        long next = wal.end(end, length);
-        if (next > limit) {
-          return end;
-        }
-        end = next;
+      long next = wal.end(end, length);
+      if (next > limit) {
+        return end;
       }
-      return end;
+      end = next;
     }
-
-    private long unsigned(int offset) {
-      return Integer.toUnsignedLong(bytes.getInt(offset));
-    }
+    return end;
   }
 }

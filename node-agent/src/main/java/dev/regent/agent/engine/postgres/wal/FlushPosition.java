@@ -60,8 +60,8 @@ public record FlushPosition(Layout layout) {
   }
 
   /** Returns the end of the last complete record received on a known timeline. */
-  public Lsn wholeEnd(SqlSession session, WalPosition received) throws JobFailed, IOException {
-    WalFiles wal = new WalFiles(layout.wal(), segmentBytes(session));
+  public Lsn wholeEnd(long segmentBytes, WalPosition received) throws IOException {
+    WalFiles wal = new WalFiles(layout.wal(), segmentBytes);
     return new CompleteRecords(layout.files(), wal, received.timeline()).endBefore(received.lsn());
   }
 

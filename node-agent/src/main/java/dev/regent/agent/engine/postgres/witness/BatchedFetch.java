@@ -3,6 +3,7 @@ package dev.regent.agent.engine.postgres.witness;
 import dev.regent.agent.engine.postgres.archive.HeldSegments;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.recovery.Starter;
+import dev.regent.agent.engine.postgres.server.ControlFile;
 import dev.regent.agent.engine.postgres.server.FastShutdown;
 import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.postgres.sql.SqlSession;
@@ -50,12 +51,17 @@ final class BatchedFetch {
   record Source(
       StoreConnection store, WalCipher cipher, HistoryFile history, Lsn start, WalPosition end) {}
 
-  BatchedFetch(Starter starter, Source source) throws JobFailed {
+  BatchedFetch(Starter starter, Source source) throws JobFailed, IOException {
     this.server = starter.server();
     this.starter = starter;
     this.source = source;
     this.lineage = source.history().lineage();
-    this.wal = new WalFiles(server.layout().wal(), FlushPosition.segmentBytes(server.sql()));
+    this.wal =
+        new WalFiles(
+            server.layout().wal(),
+            server.isStarting()
+                ? ControlFile.read(server).segmentBytes()
+                : FlushPosition.segmentBytes(server.sql()));
   }
 
   /**
@@ -65,7 +71,7 @@ final class BatchedFetch {
   void run(Lsn own) throws JobFailed, IOException {
     FetchedSegments.deleteDrafts(server.layout());
     Lsn from = startFor(own);
-    if (left(from) > Math.min(SMALL_BYTES, new FetchRoom(server, wal).batchBytes())) {
+    if (left(from) > Math.min(SMALL_BYTES, new FetchRoom(starter, wal).batchBytes())) {
       runInBatches(from);
       return;
     }
@@ -85,10 +91,10 @@ final class BatchedFetch {
       starter.startAlone();
       Lsn from = startFor(server.end().lsn());
       new HeldSegments(server).begin();
-      holdsForArchive = !server.sql().value("SHOW archive_mode").equals("off");
+      holdsForArchive = !server.setting("archive_mode").equals("off");
       holdBefore(from);
       do {
-        long bytes = new FetchRoom(server, wal).makeFor(left(from));
+        long bytes = new FetchRoom(starter, wal).makeFor(left(from));
         WalPosition end = bytes < left(from) ? endAt(new Lsn(from.value() + bytes)) : source.end();
         LOG.info("Fetching the witness's WAL from {} to {}, of {}", from, end, source.end());
         runBatch(from, end);
@@ -170,8 +176,8 @@ final class BatchedFetch {
     segments.install(end.timeline());
     holdBefore(segmentOf(end.lsn()));
     starter.startAlone();
-    Lsn whole = new FlushPosition(server.layout()).wholeEnd(server.sql(), end);
-    Lsn reached = server.lsn("pg_last_wal_replay_lsn()");
+    Lsn whole = new FlushPosition(server.layout()).wholeEnd(wal.segmentBytes(), end);
+    Lsn reached = server.isStarting() ? server.end().lsn() : server.replayed();
     if (!reached.isAtLeast(whole)) {
       throw new IOException(
           "PostgreSQL stopped replaying at %s, before %s; see %s"

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.engine.postgres.BatchJob;
 import dev.regent.agent.engine.postgres.TestNode;
 import dev.regent.agent.engine.postgres.TestVolumes;
 import dev.regent.agent.engine.postgres.layout.Layout;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -77,6 +79,25 @@ class BatchedFetchTest {
 
     assertThatTheArchiveCanGetEverySegment();
     given.b.promote(5);
+    assertThat(given.b.query("SELECT count(*) FROM rows")).isEqualTo("" + rows);
+  }
+
+  @Test
+  @DisplayName("A4: a standby that accepts no connections fetches in batches too")
+  void aStandbyWithoutSqlMakesRoomAndGetsEveryRow() throws Exception {
+    restartStandby(keeping(1024), isModern() ? "max_slot_wal_keep_size = -1" : "");
+    given.b.query("SELECT pg_create_physical_replication_slot('consumer', true)");
+    try (var _ = BatchJob.on(given.a)) {
+      writeSegments(10);
+      given.losePrimary();
+    }
+    volumes.leaveFree(wal(given.b), 110 * MEGABYTE);
+
+    assertThat(given.fetch()).isEqualTo(DONE);
+
+    BatchJob.assertRefusesConnections(given.b);
+    assertThatTheArchiveCanGetEverySegment();
+    given.b.promote(3);
     assertThat(given.b.query("SELECT count(*) FROM rows")).isEqualTo("" + rows);
   }
 

@@ -1,0 +1,37 @@
+package dev.regent.agent.engine.postgres.process;
+
+import dev.regent.agent.engine.postgres.wal.WalFiles;
+import dev.regent.agent.linux.process.ProcessStat;
+import dev.regent.agent.linux.process.Processes;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * What the kernel shows of a server's startup process and WAL receiver.
+ *
+ * @param isAsleep whether the startup process is waiting for its latch
+ * @param replaying the WAL segment that the startup process has open. It closes the segment when it
+ *     has replayed all WAL and has no receiver to wait for.
+ * @param receiver the PID of the WAL receiver
+ * @param receiving the WAL segment that the receiver has open
+ */
+public record RecoveryProcesses(
+    boolean isAsleep,
+    Optional<String> replaying,
+    OptionalLong receiver,
+    Optional<String> receiving) {
+
+  static RecoveryProcesses of(Optional<Long> startup, Optional<Long> receiver) {
+    return new RecoveryProcesses(
+        startup.filter(RecoveryProcesses::awaitsLatch).isPresent(),
+        startup.flatMap(pid -> Processes.openFile(pid, WalFiles::isSegment)),
+        receiver.map(OptionalLong::of).orElse(OptionalLong.empty()),
+        receiver.flatMap(pid -> Processes.openFile(pid, WalFiles::isSegment)));
+  }
+
+  /** Any sleep counts if the kernel does not tell in which call the process sleeps. */
+  private static boolean awaitsLatch(long pid) {
+    return ProcessStat.read(pid).filter(ProcessStat::isAsleep).isPresent()
+        && DataProcesses.isPolling(pid).orElse(true);
+  }
+}
