@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 class StallWatchTest {
   private static final Duration SKIP = Duration.ofSeconds(10);
   private static final String STREAMING = "StreamingCheck.await";
-  private static final String STARTING = "Starter.awaitAnswer";
+  private static final String STARTING = "Starter.awaitConsistency";
 
   private final AtomicLong skipped = new AtomicLong();
   private final TestCluster cluster;
