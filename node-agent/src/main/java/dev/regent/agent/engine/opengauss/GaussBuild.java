@@ -145,7 +145,7 @@ record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery
    * into the existing tablespace directories.
    */
   private void requireNoTablespace(Path directory) throws JobFailed, IOException {
-    if (!server.files().holdsOnly(directory.resolve("pg_tblspc"))) {
+    if (!server.files().holdsNothing(directory.resolve("pg_tblspc"))) {
       throw JobFailed.stop(
           ProblemCode.BUILD_BY_HAND,
           "a database with tablespaces must be rebuilt by hand; pause, then run gs_ctl build -D "

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The read operations of {@link PostgresFiles}. Each limits how much it holds in memory. */
@@ -234,13 +235,15 @@ public abstract sealed class FileReads permits FileEntries {
         "%s has more than %d entries, which is more than Regent lists".formatted(directory, limit));
   }
 
-  /**
-   * Returns whether nothing exists at the path, or it is a directory that holds only entries with
-   * these names.
-   */
-  public boolean holdsOnly(Path directory, String... names) throws IOException {
+  /** Returns whether nothing exists at the path, or it is an empty directory. */
+  public boolean holdsNothing(Path directory) throws IOException {
+    return holdsOnly(directory, _ -> false);
+  }
+
+  /** Like {@link #holdsNothing}, but ignores the entries with these names. */
+  public boolean holdsOnly(Path directory, Predicate<String> names) throws IOException {
     return stat(directory).filter(BasicFileAttributes::isDirectory).isPresent()
-        ? list(directory).stream().map(FileAccess::name).allMatch(List.of(names)::contains)
+        ? list(directory).stream().map(FileAccess::name).allMatch(names)
         : stat(directory, LinkOption.NOFOLLOW_LINKS).isEmpty();
   }
 

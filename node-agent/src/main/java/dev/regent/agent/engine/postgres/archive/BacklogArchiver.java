@@ -182,7 +182,7 @@ public final class BacklogArchiver implements PeriodicChecks.Check, AutoCloseabl
 
   private String setAsideWarning() throws IOException {
     Path aside = new SetAsideWal(server.layout()).directory();
-    return server.files().holdsOnly(aside)
+    return server.files().holdsNothing(aside)
         ? ""
         : aside
             + " holds unarchived WAL that is not part of the current history; move or delete it.";

@@ -77,7 +77,7 @@ record CopyFiles(Layout live, String name) {
     }
     try {
       tool.restore(backup.label(), directory(), options, _ -> {});
-      if (files().holdsOnly(others)) {
+      if (files().holdsNothing(others)) {
         files().delete(others);
       }
     } catch (BackupFailed failed) {

@@ -46,12 +46,8 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
    */
   public static final String BEING_REPAIRED = "repaired";
 
-  /**
-   * Regent's files that may remain when an operator empties the directory. {@code rm -r *} skips
-   * the hidden ones, and Regent may create standby.signal for a start just afterward.
-   */
-  private static final List<String> LEFTOVERS =
-      List.of(Layout.SIGNAL, ".regent_owner", ".regent_restored", ".regent_release");
+  /** The name of every hidden file that Regent keeps in a data directory begins with this. */
+  private static final String HIDDEN = ".regent_";
 
   private static final Path SIGNAL_TARGET = Path.of("/dev/null");
 
@@ -60,18 +56,30 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
   }
 
   /**
-   * Returns whether there is no database. A directory that holds only {@link #LEFTOVERS} counts as
+   * Returns whether there is no database. A directory that holds only Regent's leftovers counts as
    * empty.
    */
   public boolean isAbsent() throws IOException {
-    return files.holdsOnly(layout.place(), LEFTOVERS.toArray(String[]::new));
+    return files.holdsOnly(layout.place(), DataDirectory::isLeftover);
   }
 
   /** Empties a directory in which {@link #isAbsent} has found no database. */
   public void removeLeftovers() throws IOException {
-    for (String name : LEFTOVERS) {
-      files.deleteUnsynced(layout.data().resolve(name));
+    if (files.isDirectory(layout.place())) {
+      for (Path entry : files.list(layout.place())) {
+        if (isLeftover(String.valueOf(entry.getFileName()))) {
+          files.deleteUnsynced(entry);
+        }
+      }
     }
+  }
+
+  /**
+   * Returns whether a file may remain when an operator empties the directory. {@code rm -r *} skips
+   * the hidden files, and Regent may create standby.signal for a start just afterward.
+   */
+  private static boolean isLeftover(String name) {
+    return name.startsWith(HIDDEN) || name.startsWith(Layout.SIGNAL);
   }
 
   /**

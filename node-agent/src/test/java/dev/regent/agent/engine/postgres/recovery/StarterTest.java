@@ -14,6 +14,7 @@ import dev.regent.agent.engine.postgres.standby.RejoinTest;
 import dev.regent.agent.linux.files.TestFiles;
 import dev.regent.agent.linux.process.ProcessStat;
 import dev.regent.protocol.Lsn;
+import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.ProblemCode;
@@ -231,20 +232,24 @@ class StarterTest {
   }
 
   @Test
-  void aStandbyWhoseVisibleFilesWereDeletedIsCopiedAgain() throws Exception {
+  void aFormerPrimaryWhoseVisibleFilesWereDeletedIsCopiedAgain() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = cluster.get(0);
       TestNode b = cluster.get(1);
       a.becomeFirstPrimary();
       b.follow(a, Remedy.COPY);
-      b.guard.kill(false);
-      String data = b.settings.dataDirectory().toString();
-      assertThat(as(b, "sh", "-c", "cd $0 && touch .regent_release && rm -r ./*", data).waitFor())
+      a.guard.kill(false);
+      b.cut();
+      b.promote(3);
+      b.sync(SyncRule.NONE);
+      String empty = "cd $0 && touch .regent_future .regent_owner.tmp && rm -r ./*";
+      assertThat(as(a, "sh", "-c", empty, a.settings.dataDirectory().toString()).waitFor())
           .isZero();
 
-      b.follow(a, Remedy.COPY);
+      a.follow(b, Remedy.COPY);
 
-      assertThat(b.query("SELECT count(*) FROM rows")).isEqualTo("0");
+      assertThat(a.query("SELECT count(*) FROM rows")).isEqualTo("0");
+      assertThat(a.settings.dataDirectory().resolve(".regent_future")).doesNotExist();
     }
   }
 
