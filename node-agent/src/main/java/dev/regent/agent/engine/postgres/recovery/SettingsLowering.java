@@ -109,9 +109,9 @@ public record SettingsLowering(ServerContext server) {
     // After a crash, this run must not look like a promotion by hand (A2).
     new ManualPromotion(server.layout())
         .announceOwn(new SkippedTimelines(server.layout(), server.files()).newestUsed());
-    // PostgreSQL refuses single-user mode in a directory with this file.
-    server.files().delete(server.layout().standbySignal());
     try {
+      // PostgreSQL refuses single-user mode in a directory with this file.
+      server.files().delete(server.layout().standbySignal());
       server.helpers().run(Tool.other("lower-settings"), command, LIMIT);
     } finally {
       directory.restoreStandbySignal();

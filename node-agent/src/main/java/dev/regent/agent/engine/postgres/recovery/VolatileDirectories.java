@@ -33,8 +33,8 @@ record VolatileDirectories(ServerContext server) {
    */
   Map<String, String> create() throws JobFailed, IOException {
     int port = server.settings().endpoint().port();
-    removeIfEmpty(server.layout().postmasterPid());
-    removeIfEmpty(server.layout().socketLock(port));
+    removeIfStale(server.layout().postmasterPid());
+    removeIfStale(server.layout().socketLock(port));
     if (server.settings().container().isPresent()) {
       // The configured paths are inside the container, so nothing is created on the host.
       return Map.of();
@@ -44,7 +44,7 @@ record VolatileDirectories(ServerContext server) {
       if (entry.strip().startsWith("/")) {
         Path directory = Path.of(entry.strip()).normalize();
         createForSockets(directory);
-        removeIfEmpty(directory.resolve(server.layout().socketLock(port).getFileName()));
+        removeIfStale(directory.resolve(server.layout().socketLock(port).getFileName()));
       }
     }
     boolean keepsStatistics = !RemovedSettings.isGone(STATISTICS, Versions.of(server.layout()));
@@ -54,11 +54,14 @@ record VolatileDirectories(ServerContext server) {
   /**
    * Removes a lock file that is empty or begins with a zero byte, which PostgreSQL refuses to
    * replace. No postmaster is about to fill it, because no process of the data directory is left.
+   * The negative PID of a run in single-user mode (M15) is stale for the same reason, and would
+   * block the start if another process had that number after a reboot.
    */
-  private void removeIfEmpty(Path lock) throws IOException {
+  private void removeIfStale(Path lock) throws IOException {
     if (server.files().isRegularFile(lock)
-        && (server.files().size(lock) == 0 || server.files().readAt(lock, 0, 1).get(0) == 0)) {
-      LOG.warn("Removed the empty lock file {}", lock);
+        && (server.files().size(lock) == 0
+            || "\0-".indexOf(server.files().readAt(lock, 0, 1).get(0)) >= 0)) {
+      LOG.warn("Removed the stale lock file {}", lock);
       server.files().delete(lock);
     }
   }
