@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.regent.config.load.TextFile;
+import dev.regent.controller.task.EssentialThreads;
 import dev.regent.files.Directories;
 import dev.regent.protocol.FormationId;
 import dev.regent.protocol.Lsn;
@@ -107,7 +108,7 @@ public final class AcknowledgedWalFile implements AcknowledgedWalStore {
     latest = Optional.of(value);
     if (!isWriting) {
       isWriting = true;
-      Thread.ofVirtual().name("acknowledged-wal").start(this::writeWhileChanging);
+      EssentialThreads.virtual("acknowledged-wal", this::writeWhileChanging).start();
     }
   }
 

@@ -20,7 +20,7 @@ class ThreadArchitectureTest {
    */
   private static final String SHORT_LIVED =
       """
-      AccountThreads AcknowledgedWalFile AnchorRepair BackgroundTask BackupRun BackupService
+      AccountThreads AnchorRepair BackgroundTask BackupRun BackupService
       CatalogWatch CatchUp
       ClustersRoute CommandGateway ConnectionProbe CopyProgress Daemon Exclusions FenceHook
       FileWriters FrameWriter Gsql HistoryService HookProgram HostAddresses ListExchange

@@ -129,7 +129,7 @@ public final class RestoreService implements Service {
     try {
       discard();
       fail(restore, why + "; free some space, or use --node");
-    } catch (JobFailed | IOException failed) {
+    } catch (JobFailed | IOException | RuntimeException failed) {
       fail(restore, why + ", but it could not be deleted: " + Failure.describe(failed));
     }
   }
