@@ -124,10 +124,12 @@ final class GrantDecision {
     if (best.isEmpty()) {
       return new RoleDecision.Hold(whyNone(view, answers));
     }
-    if (Misreading.awaitsHolder(view, revoked, best.get(), answers)) {
+    if (Misreading.awaitsHolder(view, revoked, best.get(), answers)
+        || candidates.stream().allMatch(NodeReport::announcesStop)) {
       return new RoleDecision.Hold(Reason.WAITING_FOR_CANDIDATES);
     }
-    NodeReport chosen = Misreading.orHolder(view, revoked, best.get(), candidates);
+    NodeReport first = Misreading.orHolder(view, revoked, best.get(), candidates);
+    NodeReport chosen = revoked.acceptDataLoss() ? first : orStaying(view, first, candidates);
     return new RoleDecision.Propose(
         new LedgerEvent.PrimaryGranted(
             chosen.session(),
@@ -136,6 +138,20 @@ final class GrantDecision {
             reason(view, revoked, chosen),
             Candidates.describe(answers, candidates),
             possiblyLost(view, revoked, chosen)));
+  }
+
+  /**
+   * Replaces a node that is shutting down with a candidate that has as much WAL (R3). If the others
+   * have less, the node is promoted, so that it can pass its WAL on and switch over before it
+   * stops.
+   */
+  private static NodeReport orStaying(RoleView view, NodeReport node, List<NodeReport> candidates) {
+    List<NodeReport> staying =
+        candidates.stream()
+            .filter(other -> node.announcesStop() && !other.announcesStop())
+            .filter(other -> other.postgres().rank().compareTo(node.postgres().rank()) >= 0)
+            .toList();
+    return Candidates.best(view, staying).orElse(node);
   }
 
   private static Reason whyNone(RoleView view, List<NodeReport> answers) {

@@ -31,6 +31,13 @@ final class SwitchoverDecision {
       return SiteRules.handOver(
           view, new WalPosition(switching.timeline(), stopped.get().shutdownCheckpointEnd()));
     }
+    // The abort waits for the primary's clean shutdown, because a revoked primary is killed.
+    if (stopped.isPresent()
+        && view.fresh(switching.target()).filter(NodeReport::announcesStop).isPresent()) {
+      return new RoleDecision.Propose(
+          new LedgerEvent.SwitchoverAborted(
+              switching.target() + " is shutting down", Optional.empty()));
+    }
     if (stopped.isPresent() && hasAll(view, switching, stopped.get())) {
       return new RoleDecision.Propose(
           new LedgerEvent.PrimaryRevoked(

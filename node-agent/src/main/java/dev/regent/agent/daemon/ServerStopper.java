@@ -25,10 +25,7 @@ final class ServerStopper implements StoppableServer {
   private static final Logger LOG = LoggerFactory.getLogger(ServerStopper.class);
   private static final int AGENT_SECONDS = 10;
 
-  /**
-   * How many times the shutdown is tried, each time for up to a minute. A second attempt is needed
-   * because a server that was just being started misses the first signal.
-   */
+  /** How many times the shutdown is tried, each time for up to a minute. */
   private static final int ATTEMPTS = 2;
 
   private final ManagedEngine engine;

@@ -17,7 +17,9 @@ import dev.regent.protocol.state.Phase;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -44,12 +46,7 @@ record ClusterState(
 
   /** Whether the ledger has chosen this node as the primary, but it admits no clients yet. */
   boolean isBecomingPrimary() {
-    boolean isNext =
-        ledger()
-            .filter(
-                state -> state.phase() instanceof Phase.Revoked revoked && revoked.prefers(self))
-            .isPresent();
-    return isNext
+    return isNext(self)
         || (isPrimary() && ownReport().filter(own -> own.isWritable() && own.open()).isEmpty());
   }
 
@@ -58,9 +55,11 @@ record ClusterState(
     return primary().filter(NodeReport::announcesStop).isPresent();
   }
 
-  /** Whether any other data node is stopping. */
-  boolean isAnotherNodeStopping() {
-    return others().anyMatch(NodeReport::announcesStop);
+  /** Whether another node is stopping, while a third one may be taking over from it. */
+  boolean isSuccessionUnderWay() {
+    return ledger().filter(state -> !(state.phase() instanceof Phase.Primary)).isPresent()
+        && others().anyMatch(NodeReport::announcesStop)
+        && others().anyMatch(this::stays);
   }
 
   /**
@@ -116,7 +115,7 @@ record ClusterState(
                 .state()
                 .map(state ->
                     new ShutdownSwitchover.Standing(
-                        state.phase(), replica.acceptedRevision(), own)));
+                        state.phase(), replica.acceptedRevision(), own, staying())));
   }
 
   @Override
@@ -137,6 +136,28 @@ record ClusterState(
         report.postgres().status() == PostgresStatus.STANDBY
             && report.postgres().receiver().filter(PostgresView.Receiver::streaming).isPresent();
     return follows ? ShutdownSwitchover.Own.FOLLOWS : ShutdownSwitchover.Own.NEITHER;
+  }
+
+  private Set<NodeId> staying() {
+    return Stream.concat(
+            ownReport().filter(own -> !own.announcesStop()).stream(), others().filter(this::stays))
+        .map(report -> report.session().node())
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * A node withdraws its announcement when its server has stopped. The server of the next primary
+   * may also be down for a moment, because PostgreSQL 12 restarts before a promotion.
+   */
+  private boolean stays(NodeReport other) {
+    return !other.announcesStop()
+        && (other.postgres().status() != PostgresStatus.STOPPED || isNext(other.session().node()));
+  }
+
+  private boolean isNext(NodeId node) {
+    return ledger()
+        .filter(state -> state.phase() instanceof Phase.Revoked revoked && revoked.prefers(node))
+        .isPresent();
   }
 
   private Optional<NodeReport> ownReport() {

@@ -26,7 +26,7 @@ record DatabaseShutdown(ClusterState cluster, Optional<StoppableServer> server) 
   /** The time allowed for the promotion, and for the old primary's start as a standby. */
   private static final Duration ROLE_CHANGE = Duration.ofSeconds(10);
 
-  /** How long a node waits for another node that has announced its own stop. */
+  /** How long a node waits for a primary that has announced its own stop. */
   private static final Duration OTHER_STOP = Duration.ofMinutes(2);
 
   /**
@@ -115,13 +115,15 @@ record DatabaseShutdown(ClusterState cluster, Optional<StoppableServer> server) 
   }
 
   private boolean leave(StoppableServer postgres) throws InterruptedException {
+    if (!cluster.isPrimary()) {
+      leaveSynchronousSet(postgres);
+    }
+    // A standby may have become the primary before the leader learned of its stop.
     if (cluster.isPrimary()) {
       postgres.announceStop(true);
       // Standbys may have been told to stop at the same moment. Wait, so that their announcements
       // can arrive before a switchover target is chosen.
       Thread.sleep(reportDelay().multipliedBy(3));
-    } else {
-      leaveSynchronousSet(postgres);
     }
     switchOver();
     postgres.suspendJobs();
@@ -142,8 +144,13 @@ record DatabaseShutdown(ClusterState cluster, Optional<StoppableServer> server) 
     waitWhile(() -> !cluster.isPrimaryStopping(), reportDelay());
     postgres.announceStop(true);
     Thread.sleep(reportDelay());
+    // A switchover to this node may have begun before the announcement arrived.
+    switchOver();
     waitWhile(
-        () -> cluster.isSynchronous() && !cluster.isPrimaryStopping(),
+        () ->
+            cluster.isSynchronous()
+                && cluster.isAnotherNodeWritable()
+                && !cluster.isPrimaryStopping(),
         reportDelay().multipliedBy(3));
   }
 
@@ -159,14 +166,15 @@ record DatabaseShutdown(ClusterState cluster, Optional<StoppableServer> server) 
   /**
    * Keeps this voter running while another node may need it. When all nodes are stopped at about
    * the same time, the primary needs its lease, and so a majority, until its shutdown checkpoint is
-   * written.
+   * written. The stop of a standby needs no vote, and is not waited for.
    */
   private void keepVoting(MonotonicTime begun) throws InterruptedException {
     Duration notice = reportDelay().multipliedBy(2);
     waitWhile(
         () -> {
           Duration passed = cluster.now().since(begun);
-          return cluster.isAnotherNodeStopping()
+          return cluster.isPrimaryStopping()
+              || cluster.isSuccessionUnderWay()
               || (cluster.isAnotherNodeWritable() && passed.compareTo(notice) < 0)
               || (cluster.isVoteNeeded() && passed.compareTo(LAST_VOTE) < 0);
         },

@@ -9,6 +9,7 @@ import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.state.Phase;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>Guarantees.</b> {@link #run} returns when another node is the primary and this node follows
  * it, when the switchover has failed, or at its time limit. It returns at once when this node is
  * not the primary or no standby is ready. If a switchover to this node has already begun, it waits
- * for that one and requests no other.
+ * for that one and requests no other. It does not wait for a successor that is shutting down.
  */
 final class ShutdownSwitchover {
   private static final Logger LOG = LoggerFactory.getLogger(ShutdownSwitchover.class);
@@ -48,8 +49,12 @@ final class ShutdownSwitchover {
     MonotonicTime now();
   }
 
-  /** The ledger's phase and revision, and the state of the local server. */
-  record Standing(Phase phase, Revision revision, Own own) {}
+  /**
+   * The ledger's phase and revision, and the state of the local server.
+   *
+   * @param staying the data nodes that are running and are not shutting down
+   */
+  record Standing(Phase phase, Revision revision, Own own, Set<NodeId> staying) {}
 
   /** The state of this node's PostgreSQL. */
   enum Own {
@@ -113,10 +118,16 @@ final class ShutdownSwitchover {
     return switch (now.phase()) {
       case Phase.Primary(var token, var holder, var timeline) when holder.node().equals(self) ->
           begun.isEmpty() ? Next.ASK : endIf(now.own() == Own.WRITABLE);
-      case Phase.Primary _ -> endIf(begun.isEmpty() || now.own() == Own.FOLLOWS);
+      case Phase.Primary(var token, var holder, var timeline) ->
+          endIf(
+              begun.isEmpty()
+                  || now.own() == Own.FOLLOWS
+                  || !now.staying().contains(holder.node()));
       case Phase.SwitchingOver switching ->
           endIf(!switching.holder().node().equals(self) && !switching.target().equals(self));
-      case Phase.Revoked _, Phase.Granted _ -> endIf(begun.isEmpty());
+      case Phase.Revoked revoked ->
+          endIf((begun.isEmpty() && !revoked.prefers(self)) || now.staying().isEmpty());
+      case Phase.Granted _ -> endIf(begun.isEmpty() || now.staying().isEmpty());
       case Phase.Vacant _,
           Phase.Standby _,
           Phase.Bootstrapping _,

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -51,6 +52,8 @@ class ShutdownSwitchoverTest {
       new Phase.SwitchingOver(TOKEN, session(B), TIMELINE, A, false);
   private static final Phase REVOKED =
       new Phase.Revoked(TOKEN, session(A), RevokeReason.SWITCHOVER, Optional.of(B), false, false);
+  private static final Phase REVOKED_FOR_A =
+      new Phase.Revoked(TOKEN, session(B), RevokeReason.SWITCHOVER, Optional.of(A), false, false);
   private static final Phase TO_B = new Phase.Granted(TOKEN, session(B), TIMELINE, false);
   private static final Phase PAUSED = new Phase.Paused(Optional.of(A));
 
@@ -68,6 +71,7 @@ class ShutdownSwitchoverTest {
         new Step("another one's switchover goes on", AWAY_FROM_A, NEITHER, false, WAIT),
         new Step("a switchover to this node is completed", AWAY_FROM_B, FOLLOWS, false, WAIT),
         new Step("a failover is not this daemon's affair", REVOKED, NEITHER, false, END),
+        new Step("a promotion of this node is awaited", REVOKED_FOR_A, NEITHER, false, WAIT),
         new Step("nothing changes in a pause", PAUSED, WRITABLE, false, END),
         new Step("revoked, to be released", REVOKED, NEITHER, true, WAIT),
         new Step("granted, to be promoted", TO_B, NEITHER, true, WAIT),
@@ -84,6 +88,17 @@ class ShutdownSwitchoverTest {
 
     assertThat(ShutdownSwitchover.next(A, at(11, step.phase(), step.own()), since))
         .isEqualTo(step.expected());
+  }
+
+  @Test
+  void waitsForNoSuccessorThatIsStoppingToo() {
+    for (Phase phase : List.of(REVOKED, REVOKED_FOR_A, TO_B, ON_B)) {
+      Standing allStop = new Standing(phase, revision(11), NEITHER, Set.of());
+
+      assertThat(ShutdownSwitchover.next(A, allStop, Optional.of(revision(11))))
+          .as("%s", phase)
+          .isEqualTo(END);
+    }
   }
 
   @Test
@@ -167,7 +182,7 @@ class ShutdownSwitchoverTest {
   }
 
   private static Standing at(long index, Phase phase, Own own) {
-    return new Standing(phase, revision(index), own);
+    return new Standing(phase, revision(index), own, Set.of(B));
   }
 
   private static Revision revision(long index) {

@@ -3,16 +3,20 @@ package dev.regent.simulation.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.linux.process.Libc;
+import dev.regent.agent.linux.process.ProcessStat;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.report.LowerSettings;
 import dev.regent.simulation.harness.cluster.ClusterFiles;
 import dev.regent.simulation.harness.cluster.ClusterPlan;
 import dev.regent.simulation.harness.cluster.DaemonCommand;
+import dev.regent.simulation.harness.cluster.HttpNodes;
 import dev.regent.simulation.harness.cluster.LocalCluster;
 import dev.regent.simulation.harness.cluster.NodePlan;
 import dev.regent.simulation.harness.control.ClusterStatus;
 import dev.regent.simulation.harness.control.RedundancyWatch;
 import dev.regent.simulation.harness.control.Signals;
 import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.postgres.Sql;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
@@ -51,7 +55,9 @@ class OrderlyStopTest {
 
       restartOfThePrimarySwitchesOver(cluster);
       allNodesStopAtOnce(cluster);
+      targetStopsDuringTheSwitchover(cluster);
       commandsStopAndStartTheCluster(cluster);
+      restartsLowerALimit(cluster);
       NodeId primary = primary(cluster);
       primaryWithoutAStandbyStops(cluster);
       restartWithoutAStandbyEndsTheGuard(cluster, primary);
@@ -92,8 +98,7 @@ class OrderlyStopTest {
     NodeId old = primary(cluster);
     NodePlan next = standbyOf(cluster, old);
     long promotions = promotions(next);
-    cluster.control(old).hold();
-    Libc.kill(cluster.control(old).daemon().orElseThrow(), Signals.TERMINATE);
+    send(cluster, Signals.TERMINATE, old);
     Await.until(
         LIMIT,
         "the switchover begins",
@@ -138,6 +143,52 @@ class OrderlyStopTest {
     awaitRedundant(cluster);
   }
 
+  /** A frozen checkpointer holds the switchover while the primary still serves. */
+  private static void targetStopsDuringTheSwitchover(LocalCluster cluster) throws IOException {
+    NodeId old = primary(cluster);
+    NodePlan target = standbyOf(cluster, old);
+    long promotions = promotions(target);
+    long checkpointer = checkpointer(cluster, old);
+    Signals.freeze(checkpointer);
+    try {
+      send(cluster, Signals.TERMINATE, old);
+      Await.until(
+          LIMIT,
+          "the switchover begins",
+          () -> cluster.status().filter(now -> now.phase().equals("switching-over")).isPresent());
+      send(cluster, Signals.TERMINATE, target.id());
+      HttpNodes http = new HttpNodes(cluster.plan());
+      Await.until(
+          LIMIT,
+          "the leader knows of both stops",
+          () ->
+              http.statusJson().stream()
+                      .flatMap(status -> status.path("nodes").valueStream())
+                      .filter(node -> node.findValuesAsText("code").contains("stopping"))
+                      .count()
+                  == 2);
+    } finally {
+      Signals.thaw(checkpointer);
+    }
+    awaitExit(cluster, List.of(old, target.id()));
+
+    assertThat(promotions(target)).isEqualTo(promotions);
+    assertThat(warnings(cluster.plan())).doesNotContain("the switchover did not finish");
+    cluster.nodes().forEach(node -> cluster.control(node).release());
+    awaitRedundant(cluster);
+  }
+
+  private static long checkpointer(LocalCluster cluster, NodeId node) {
+    return cluster.servers().stream()
+        .filter(server -> server.node().equals(node))
+        .flatMap(server -> Signals.postmaster(server).flatMap(ProcessHandle::of).stream())
+        .flatMap(ProcessHandle::children)
+        .map(ProcessHandle::pid)
+        .filter(pid -> ProcessStat.commandLine(pid).orElse("").contains("checkpointer"))
+        .findFirst()
+        .orElseThrow();
+  }
+
   private static void commandsStopAndStartTheCluster(LocalCluster cluster) throws Exception {
     NodeId primary = primary(cluster);
     assertThat(cluster.ask(primary, "stop-postgres", Map.of()).text()).contains("not paused");
@@ -148,6 +199,27 @@ class OrderlyStopTest {
 
     assertThat(regent(cluster, "start")).contains(primary + " is the primary");
     awaitRedundant(cluster);
+  }
+
+  private static void restartsLowerALimit(LocalCluster cluster) throws Exception {
+    regent(cluster, "settings set max_locks_per_transaction=40");
+    Await.until(
+        LIMIT,
+        "the primary needs a restart",
+        () ->
+            new HttpNodes(cluster.plan())
+                .statusJson()
+                .filter(status -> status.toString().contains(LowerSettings.NEED_PRIMARY_RESTART))
+                .isPresent());
+
+    regent(cluster, "restart --pending");
+
+    awaitRedundant(cluster);
+    for (var server : cluster.servers()) {
+      try (Sql sql = Sql.open(server.endpoint(), cluster.superuser(), Sql.Patience.LONG)) {
+        assertThat(sql.value("SHOW max_locks_per_transaction")).isEqualTo("40");
+      }
+    }
   }
 
   private static void primaryWithoutAStandbyStops(LocalCluster cluster) throws IOException {
@@ -190,10 +262,16 @@ class OrderlyStopTest {
 
   /** Returns when the daemons have exited. They are not started again. */
   private static void signal(LocalCluster cluster, int signal, List<NodeId> nodes) {
-    for (NodeId node : nodes) {
-      cluster.control(node).hold();
-      Libc.kill(cluster.control(node).daemon().orElseThrow(), signal);
-    }
+    nodes.forEach(node -> send(cluster, signal, node));
+    awaitExit(cluster, nodes);
+  }
+
+  private static void send(LocalCluster cluster, int signal, NodeId node) {
+    cluster.control(node).hold();
+    Libc.kill(cluster.control(node).daemon().orElseThrow(), signal);
+  }
+
+  private static void awaitExit(LocalCluster cluster, List<NodeId> nodes) {
     Await.until(
         LIMIT,
         "the daemons exit",
@@ -217,7 +295,8 @@ class OrderlyStopTest {
             .map(node -> node.http().toString())
             .collect(Collectors.joining(","));
     List<String> words = new ArrayList<>(DaemonCommand.own(Optional.empty()).commandLine());
-    words.addAll(List.of(command, "--url", urls));
+    words.addAll(List.of(command.split(" ", -1)));
+    words.addAll(List.of("--url", urls));
     Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(output).isZero();
@@ -242,7 +321,8 @@ class OrderlyStopTest {
     for (NodePlan node : plan.nodes()) {
       lines.addAll(Files.readAllLines(node.files().daemonLog()));
     }
-    lines.removeIf(line -> !line.matches(".*(fence|fired|job=Kill|[Ss]topp|guard |rewi).*"));
+    lines.removeIf(
+        line -> !line.matches(".*(fence|fired|job=Kill|[Ss]topp|guard |rewi|switchover).*"));
     return String.join("\n", lines);
   }
 

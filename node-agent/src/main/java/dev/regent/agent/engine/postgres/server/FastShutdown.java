@@ -43,7 +43,10 @@ public final class FastShutdown {
           .waits()
           .until(
               () -> {
-                exit.ifPresent(FastShutdown::awaitBriefly);
+                // A server that is just being started has not written postmaster.pid yet.
+                exit.ifPresentOrElse(
+                    FastShutdown::awaitBriefly,
+                    () -> server.processes().signalPostmaster(Libc.SIGINT));
                 return isOver(server);
               },
               STEP,
