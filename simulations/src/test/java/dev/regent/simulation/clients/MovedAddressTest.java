@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.demo.ArchivedClasses;
 import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.cluster.HttpNodes;
 import dev.regent.simulation.harness.control.ClusterStatus;
 import dev.regent.simulation.harness.control.CommandAnswer;
 import dev.regent.simulation.harness.hosts.LabHosts;
@@ -105,6 +106,15 @@ class MovedAddressTest {
 
           awaitOnlyOn(lab, other, "203.0.113.101/");
           awaitOnlyOn(lab, other, "203.0.113.100/");
+          HttpNodes http = new HttpNodes(lab.cluster().plan());
+          Await.until(
+              LIMIT,
+              "the alerts, which regent check prints, name both addresses",
+              () ->
+                  http.statusJson()
+                      .map(status -> status.path("alerts").findValuesAsText("code"))
+                      .filter(codes -> codes.containsAll(List.of("vip", "pooler-address")))
+                      .isPresent());
           return lab;
         });
   }
