@@ -41,6 +41,15 @@ class M12ModeTest {
   }
 
   @Test
+  @DisplayName("M12, I14: the only data node can leave protection mode, as after a recovery")
+  void theOnlyDataNodeCanLeaveProtectionMode() {
+    ViewBuilder alone = serving().mode(ProtectionMode.PROTECTION).dataNodes(Given.A);
+
+    assertThat(accepted(alone.build(), mode(ProtectionMode.AVAILABILITY)))
+        .isEqualTo(new LedgerEvent.ModeOrdered(ProtectionMode.AVAILABILITY, 1, "ann"));
+  }
+
+  @Test
   @DisplayName("M12: an impossible, redundant or untimely mode change is refused")
   void anImpossibleRedundantOrUntimelyModeChangeIsRefused() {
     assertThat(refused(serving().build(), confirmations(2))).isEqualTo(Kind.INVALID);

@@ -24,7 +24,7 @@ final class ModeRules {
     }
     ProtectionMode mode = order.mode().orElse(state.wantedMode());
     int confirmations = order.confirmations().orElse(view.wantedConfirmations());
-    return impossible(view, mode, confirmations)
+    return impossible(view, order, mode, confirmations)
         .map(why -> CommandRules.refuse(Kind.INVALID, why))
         .orElseGet(() ->
             mode == state.wantedMode() && confirmations == view.wantedConfirmations()
@@ -34,14 +34,17 @@ final class ModeRules {
   }
 
   private static Optional<String> impossible(
-      RoleView view, ProtectionMode mode, int confirmations) {
+      RoleView view, Command.SetMode order, ProtectionMode mode, int confirmations) {
     if (!mode.isSynchronous() && view.lease().isShorterThanPatience()) {
       return Optional.of(
           "the profile lan needs a synchronous mode; "
               + CommandRules.advice(view).fastProfileFirst());
     }
     int standbys = view.dataNodes().size() - 1;
-    boolean possible = !mode.isSynchronous() || confirmations <= standbys;
+    // Availability mode works with fewer standbys than wanted, and is the way out of protection
+    // mode when they are gone, as after a recovery (I14).
+    boolean onlyRelaxes = mode == ProtectionMode.AVAILABILITY && order.confirmations().isEmpty();
+    boolean possible = !mode.isSynchronous() || onlyRelaxes || confirmations <= standbys;
     return confirmations > 0 && possible
         ? Optional.empty()
         : Optional.of(
