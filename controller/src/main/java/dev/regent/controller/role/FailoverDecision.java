@@ -149,11 +149,11 @@ public final class FailoverDecision {
 
   /**
    * Chooses between a failover and a restart in place (R5). The leader fails over immediately if a
-   * standby can take over. It restarts a stopped server instead if an operator has ordered that, if
-   * a setting prefers it, if every eligible standby has a full disk or damaged data and the primary
-   * does not, or if every eligible standby would need longer for its replay than a restart may
-   * take. It restarts a stopped or hung server if every eligible standby could misread the data
-   * (A5).
+   * standby can take over. It restarts a stopped server instead if an operator has ordered that or
+   * has just ended a pause, if a setting prefers it, if every eligible standby has a full disk or
+   * damaged data and the primary does not, or if every eligible standby would need longer for its
+   * replay than a restart may take. It restarts a stopped or hung server if every eligible standby
+   * could misread the data (A5).
    *
    * <p>If no standby can take over, the server is restarted immediately, unless its disk has
    * stalled. A restart would wait for the same disk, and would end the server's sessions.
@@ -166,6 +166,7 @@ public final class FailoverDecision {
         reason == RevokeReason.POSTGRES_DOWN
             && (timings.restartFirst().isPositive()
                 || isOrderedToRestart(view, holder)
+                || view.entry().event() instanceof LedgerEvent.Resumed
                 || Succession.isForTheWorse(view, holder)
                 || !Succession.isPossibleWithin(view, holder, timings.restartDeadline()));
     boolean stays = reason != RevokeReason.POSTGRES_STALLED && Misreading.keepsHolder(view, holder);

@@ -111,7 +111,10 @@ class A1AcknowledgedWalTest {
         ReportBuilder.primary(A).status(PostgresStatus.STOPPED).at(WalPosition.NONE);
     RoleView view = ViewBuilder.in(PAUSED).acknowledged(ACKNOWLEDGED).report(stopped).build();
 
-    assertThat(accepted(view, new Command.Resume("ann"))).isEqualTo(resumeAt(700));
+    assertThat(accepted(view, new Command.Resume("ann")))
+        .isInstanceOfSatisfying(
+            LedgerEvent.ResumeRequested.class,
+            resume -> assertThat(resume.position()).isEqualTo(Given.lsn(700)));
   }
 
   @Test

@@ -302,7 +302,11 @@ class H6PauseTest {
     assertThat(accepted(view, RESUME))
         .isEqualTo(
             new LedgerEvent.ResumeRequested(
-                Given.ON_A, Given.TL2, Given.lsn(300), Optional.of(Given.LEASE.ttl())));
+                Given.ON_A,
+                Given.TL2,
+                Given.lsn(300),
+                Optional.of(Given.LEASE.ttl()),
+                Optional.of(true)));
   }
 
   private static ViewBuilder resuming(ReportBuilder report) {

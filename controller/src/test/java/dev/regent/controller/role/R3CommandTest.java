@@ -213,12 +213,14 @@ class R3CommandTest {
   }
 
   @Test
-  @DisplayName("V1: only the revoked or resuming node can be confirmed as off")
+  @DisplayName("V1: only the revoked, paused or resuming primary can be confirmed as off")
   void onlyTheAwaitedNodeIsConfirmed() {
     Command off = new Command.ConfirmFenced(Given.A, "ann");
     for (Phase phase : Given.phases()) {
       RoleView view = ViewBuilder.in(phase).build();
-      if (phase instanceof Phase.Revoked || phase instanceof Phase.Resuming) {
+      if (phase instanceof Phase.Revoked
+          || phase instanceof Phase.Paused
+          || phase instanceof Phase.Resuming) {
         assertThat(accepted(view, off)).isEqualTo(new LedgerEvent.PrimaryFenced(Given.T1, "ann"));
       } else {
         assertThat(refused(view, off)).as("%s", phase).isEqualTo(Kind.CONFLICT);

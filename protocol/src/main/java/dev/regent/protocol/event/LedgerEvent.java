@@ -1,5 +1,6 @@
 package dev.regent.protocol.event;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.regent.protocol.FormationId;
@@ -201,9 +202,20 @@ public sealed interface LedgerEvent {
    * @param ttl the longest TTL that voters may grant from now on. It may change only while no lease
    *     exists. An unfinished resume may already have led to a lease, so a request that replaces
    *     one must keep the current value (V3).
+   * @param keepsSync present if the synchronous set stays as it is. Otherwise it becomes empty.
    */
-  record ResumeRequested(Session holder, TimelineId timeline, Lsn position, Optional<Duration> ttl)
-      implements LedgerEvent {}
+  record ResumeRequested(
+      Session holder,
+      TimelineId timeline,
+      Lsn position,
+      Optional<Duration> ttl,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> keepsSync)
+      implements LedgerEvent {
+    /** A resume that empties the synchronous set. */
+    public ResumeRequested(Session holder, TimelineId on, Lsn position, Optional<Duration> ttl) {
+      this(holder, on, position, ttl, Optional.empty());
+    }
+  }
 
   /** The holder has the lease and an armed guard, so the pause has ended (H6). */
   record Resumed(TimelineId timeline) implements LedgerEvent {}

@@ -29,9 +29,8 @@ public enum RevokeReason {
   /** A switchover was aborted after it had been authorized (R3). */
   SWITCHOVER_ABORTED,
   /**
-   * An operator asked for a failover. This reason is also used at the end of a pause, if the node
-   * that was told to take the lease again is down and an operator has confirmed that its machine is
-   * off (H6).
+   * An operator asked for a failover. This reason is also used during a pause and at its end, if an
+   * operator has confirmed that the primary's machine is off (H6).
    */
   OPERATOR,
   /** The chosen node could not be promoted, or another node can be promoted much sooner. */

@@ -193,20 +193,11 @@ public final class StateChange {
   }
 
   /**
-   * Records that the revoked holder's machine is off. If a pause is ending, the holder has not been
-   * revoked yet, so this event also revokes it (H6).
+   * Records that the revoked holder's machine is off. During a pause and at its end, the holder has
+   * not been revoked yet, so this event also revokes it (H6).
    */
   private static DatabaseState fenced(DatabaseState state, LedgerEvent.PrimaryFenced fenced) {
-    Phase.Revoked revoked =
-        state.phase() instanceof Phase.Resuming resuming
-            ? new Phase.Revoked(
-                resuming.token(),
-                resuming.holder(),
-                RevokeReason.OPERATOR,
-                Optional.empty(),
-                false,
-                false)
-            : revoked(state.phase());
+    Phase.Revoked revoked = revokedByFence(state);
     Invariants.require(revoked.token().equals(fenced.token()), "the fenced token is the revoked");
     return state.with(
         new Phase.Revoked(
@@ -218,9 +209,19 @@ public final class StateChange {
             revoked.acceptDataLoss()));
   }
 
-  private static Phase.Revoked revoked(Phase phase) {
-    Invariants.require(phase instanceof Phase.Revoked, "fencing follows the revocation");
-    return (Phase.Revoked) phase;
+  private static Phase.Revoked revokedByFence(DatabaseState state) {
+    Phase phase = state.phase();
+    if (phase instanceof Phase.Revoked revoked) {
+      return revoked;
+    }
+    Invariants.require(
+        phase instanceof Phase.Paused || phase instanceof Phase.Resuming,
+        "fencing follows the revocation");
+    Promotion last = state.lastPromoted().orElseThrow();
+    // A pause records no session. A revocation needs only the node, so any session will do.
+    Session holder = phase.lastHolder().orElse(new Session(last.node(), 0, 0));
+    return new Phase.Revoked(
+        last.token(), holder, RevokeReason.OPERATOR, Optional.empty(), false, false);
   }
 
   private static DatabaseState switchover(
@@ -335,6 +336,9 @@ public final class StateChange {
     Invariants.require(
         state.phase() instanceof Phase.Paused || requested.ttl().equals(state.ttl()),
         "the maximum TTL changes after a pause only, when no lease is left (V3)");
+    Invariants.require(
+        requested.keepsSync().isEmpty() || state.isLastPromoted(requested.holder().node()),
+        "S says nothing about the writes of another node than the last promoted one (H6)");
     Token token = new Token(revision);
     Promotion last =
         new Promotion(requested.holder().node(), token, requested.timeline(), requested.position());
@@ -344,7 +348,7 @@ public final class StateChange {
         .map(next::with)
         .orElse(next)
         .with(last)
-        .with(SyncSet.ALONE, Optional.empty())
+        .with(requested.keepsSync().isPresent() ? state.sync() : SyncSet.ALONE, Optional.empty())
         .with(new Phase.Resuming(token, requested.holder()));
   }
 

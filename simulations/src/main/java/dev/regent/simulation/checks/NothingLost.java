@@ -71,6 +71,13 @@ public final class NothingLost implements WorldProbe {
     return lost;
   }
 
+  /** Returns whether the server's data directory is intact and has every acknowledged row. */
+  public boolean isComplete(Postgres server) {
+    BitSet missing = (BitSet) promised.clone();
+    missing.or(loose);
+    return server.facts().isIntact() && server.facts().unflushed(missing).isEmpty();
+  }
+
   @Override
   public void promoted(NodeId node, TimelineId timeline, BitSet rows) {
     completeRestore();

@@ -125,8 +125,13 @@ public final class Chaos {
    * shortly afterward.
    */
   public void end() {
+    stop();
+    Repairs.mend(world);
+  }
+
+  /** Injects no more faults, and leaves the present ones as they are. */
+  void stop() {
     faults.end();
     world.sim().trace().news("chaos", "ends", kinds);
-    Repairs.mend(world);
   }
 }

@@ -22,9 +22,15 @@ public final class Repairs {
 
   /** Powers on, wakes and reconnects all nodes. A pause ends shortly afterward. */
   public static void mend(World world) {
+    mend(world, world.nodes());
+    insist(world);
+  }
+
+  /** Repairs the network and these machines, and gives no command. */
+  static void mend(World world, List<Node> nodes) {
     world.sim().network().heal();
     world.segment().heal();
-    for (Node node : world.nodes()) {
+    for (Node node : nodes) {
       node.wake();
       node.disk().volume().mend();
       node.postgres().ifPresent(Repairs::mend);
@@ -34,7 +40,6 @@ public final class Repairs {
         node.start();
       }
     }
-    insist(world);
   }
 
   /** Returns a node that is in maintenance, if there is one. */

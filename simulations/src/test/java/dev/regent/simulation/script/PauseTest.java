@@ -6,6 +6,8 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.state.Phase;
+import dev.regent.simulation.checks.AdviceFollower;
+import dev.regent.simulation.world.postgres.ByHand;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -43,6 +45,15 @@ class PauseTest {
   }
 
   @Test
+  void aResumeRestartsTheStoppedPrimaryAlthoughItsStandbyCouldTakeOver() {
+    Cluster cluster = paused(2).killPostmaster(Nodes.A, false).runFor(Duration.ofSeconds(2));
+
+    cluster.ask(new Command.Resume("test")).settle();
+
+    assertThat(cluster.primary()).isEqualTo(Nodes.A);
+  }
+
+  @Test
   void everyDaemonMayRestartInAPause() {
     Cluster cluster = paused(3);
 
@@ -67,6 +78,34 @@ class PauseTest {
 
     cluster.expectPrimary(Nodes.B, Duration.ofSeconds(10));
     cluster.powerOn(Nodes.A).settle();
+  }
+
+  @Test
+  void theAdviceReplacesAStoppedPrimaryThatIsLostDuringTheResume() {
+    Cluster cluster = paused(5).killPostmaster(Nodes.A, false).runFor(Duration.ofSeconds(2));
+    cluster.powerOff(Nodes.A).ask(new Command.Resume("test")).runFor(Duration.ofSeconds(10));
+    assertThat(cluster.state().phase()).isInstanceOf(Phase.Resuming.class);
+
+    new AdviceFollower(cluster.world()).act(false);
+
+    cluster.expectPrimary(Nodes.B, Duration.ofSeconds(10)).requireNothingLost();
+  }
+
+  @Test
+  void theAdviceEndsAResumeThatASecondWritableServerHoldsUp() {
+    Cluster cluster = paused(4).runFor(Duration.ofSeconds(1)).killDaemon(Nodes.A);
+    cluster.ask(new Command.Resume("test")).node(Nodes.A).killGuard(false);
+    new ByHand(cluster.world().server(Nodes.B)).promote();
+    cluster.runFor(Duration.ofSeconds(2)).startDaemon(Nodes.A);
+    AdviceFollower operator = new AdviceFollower(cluster.world());
+
+    for (int look = 0; look < 3; look++) {
+      cluster.runFor(Duration.ofSeconds(5));
+      operator.act(false);
+    }
+
+    cluster.expectPrimary(Nodes.A, Duration.ofSeconds(10));
+    assertThat(operator.given()).containsExactly("pause", "resume");
   }
 
   /** The node that was to resume comes back after an operator has confirmed it as fenced. */

@@ -7,6 +7,7 @@ import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.NodeTask;
+import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.message.VoterHealth;
 import dev.regent.protocol.report.NodeReport.Warning;
 import dev.regent.protocol.report.PostgresStatus;
@@ -68,6 +69,7 @@ final class Redundancy {
     }
     state.get().drained().forEach(node -> missing.add(node + " is drained"));
     ofSync(voter, state.get()).ifPresent(missing::add);
+    ofProtection(voter, state.get(), nodes).ifPresent(missing::add);
     nobodyElse(voter, state.get(), primary.holder().node()).ifPresent(missing::add);
     ofVoters(nodes, voters).forEach(missing::add);
     tooFewVoters(state.get()).ifPresent(missing::add);
@@ -235,5 +237,25 @@ final class Redundancy {
             "commits wait for %d of the %d required synchronous standbys"
                 .formatted(state.sync().confirmations(), wanted))
         : Optional.empty();
+  }
+
+  /**
+   * Says how writes can continue if protection mode makes them wait for a missing standby (I14).
+   */
+  private static Optional<String> ofProtection(
+      VoterState voter, DatabaseState state, List<NodeView> nodes) {
+    long confirming =
+        nodes.stream()
+            .filter(node -> node.reportFresh() && node.streaming())
+            .filter(node -> state.mayConfirm(new NodeId(node.node())))
+            .count();
+    boolean waits =
+        state.wantedMode() == ProtectionMode.PROTECTION
+            && state.countedWitness().isEmpty()
+            && confirming < state.wantedConfirmations(voter.setup().database().confirmations());
+    return Optional.of(
+            "writes wait for a standby; if none can return soon, run regent set-mode --mode"
+                + " availability")
+        .filter(_ -> waits);
   }
 }

@@ -2,14 +2,17 @@ package dev.regent.controller.http.view;
 
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.FailoverDecision;
+import dev.regent.controller.role.choice.PauseDecision;
 import dev.regent.controller.role.choice.Reason;
 import dev.regent.controller.role.choice.RoleDecision;
 import dev.regent.controller.role.command.CommandRules;
 import dev.regent.controller.role.view.Backlog;
 import dev.regent.controller.role.view.Observations;
+import dev.regent.controller.role.view.RoleView;
 import dev.regent.controller.role.witness.WitnessView;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.report.NodeReport;
 import java.util.Optional;
 
@@ -37,6 +40,9 @@ final class WaitReason {
     if (reason == Reason.PAUSED && voter.leadership() instanceof Leadership.Leading leading) {
       return text(reason) + "; " + CommandRules.advice(voter.roleView(leading, now)).resume();
     }
+    if (reason == Reason.RESUMING && voter.leadership() instanceof Leadership.Leading leading) {
+      return resuming(voter.roleView(leading, now));
+    }
     Optional<NodeReport> replaying =
         Optional.of(reason)
             .filter(Reason.PROMOTING::equals)
@@ -51,6 +57,17 @@ final class WaitReason {
                 .formatted(report.session().node(), Backlog.text(report)))
         .or(() -> fetching(reason, voter))
         .orElseGet(() -> text(reason));
+  }
+
+  /** Says what to do if the resume cannot end without an operator (H6). */
+  private static String resuming(RoleView view) {
+    NodeId holder = view.state().phase().lastHolder().orElseThrow().node();
+    if (view.fresh(holder).isEmpty()) {
+      return PauseDecision.whileAbsent(holder);
+    }
+    return PauseDecision.request(view, false).isPresent()
+        ? text(Reason.RESUMING)
+        : "a server has become writable meanwhile; run regent pause, and then regent resume";
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.regent.controller.role.choice;
 
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.Lsn;
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.event.LedgerEvent;
@@ -29,9 +30,50 @@ public final class PauseDecision {
         .filter(_ -> acceptsLoss || loss(view).isEmpty())
         .map(report -> {
           WalPosition from = position(view, report, acceptsLoss);
+          // A server that is writable may have been promoted or reconfigured by hand. One that is
+          // not is the last promoted one, and commits again only after a promotion (S4).
+          boolean keepsSync = report.postgres().status().isHarmless();
           return new LedgerEvent.ResumeRequested(
-              report.session(), from.timeline(), from.lsn(), ttl(view));
+              report.session(),
+              from.timeline(),
+              from.lsn(),
+              ttl(view),
+              Optional.of(true).filter(_ -> keepsSync));
         });
+  }
+
+  /**
+   * Returns the last promotion, if a resume waits only for its node, which does not report. Its
+   * guard is disarmed, so no lease proves that its server has stopped. Only an operator can confirm
+   * that.
+   */
+  public static Optional<Promotion> absentPrimary(RoleView view) {
+    return view.state()
+        .lastPromoted()
+        .filter(last -> view.fresh(last.node()).isEmpty())
+        .filter(_ -> writable(view).isEmpty() && restoredNode(view).isEmpty());
+  }
+
+  /** Says why there is no node to which {@link #request} could grant the lease, and what to do. */
+  public static String withoutHolder(RoleView view) {
+    if (!writable(view).isEmpty()) {
+      return "resume needs exactly one writable PostgreSQL, or the last primary's node; stop"
+          + " every other writable server first, and any that is on an older timeline than the"
+          + " last primary's: it lacks acknowledged writes";
+    }
+    return view.state()
+        .lastPromoted()
+        .map(last -> whileAbsent(last.node()))
+        .orElse(
+            "the primary that was adopted is not writable; start it as before, or promote a standby"
+                + " by hand if the primary's machine is permanently off");
+  }
+
+  /** Says what to do about a primary that does not report during a pause or at its end. */
+  public static String whileAbsent(NodeId primary) {
+    return ("the primary %1$s does not answer and may still be writable; start its daemon, or make"
+            + " sure that its machine is off and run regent confirm-fenced --node %1$s")
+        .formatted(primary);
   }
 
   /** Returns why a resume would give up acknowledged commits, if it would (A1). */
@@ -49,12 +91,15 @@ public final class PauseDecision {
                     ByteFormat.of(RequiredWal.missingBytes(view, report))));
   }
 
+  private static List<NodeReport> writable(RoleView view) {
+    return view.dataNodes().stream()
+        .flatMap(node -> view.fresh(node).stream())
+        .filter(report -> report.postgres().status().isOutOfRecovery())
+        .toList();
+  }
+
   private static Optional<NodeReport> holder(RoleView view) {
-    List<NodeReport> writable =
-        view.dataNodes().stream()
-            .flatMap(node -> view.fresh(node).stream())
-            .filter(report -> report.postgres().status().isOutOfRecovery())
-            .toList();
+    List<NodeReport> writable = writable(view);
     if (writable.size() > 1 || writable.stream().anyMatch(report -> isDeposed(view, report))) {
       return Optional.empty();
     }

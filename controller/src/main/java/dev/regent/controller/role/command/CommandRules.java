@@ -22,6 +22,7 @@ import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.state.Promotion;
 import dev.regent.protocol.text.DurationFormat;
 import dev.regent.protocol.text.MessageText;
 import java.util.Optional;
@@ -136,6 +137,9 @@ public final class CommandRules {
               + " confirm-fenced --node "
               + resuming.holder().node());
     }
+    if (view.state().phase() instanceof Phase.Paused) {
+      return conflict(view, "automatic failover is paused; " + advice(view).resumeFirst());
+    }
     if (token.isEmpty()) {
       return conflict(view, "there is no primary to fail over from");
     }
@@ -200,37 +204,34 @@ public final class CommandRules {
     }
     return PauseDecision.request(view, acceptsLoss)
         .<Verdict>map(Verdict.Do::new)
-        .orElseGet(() ->
-            refuse(
-                Kind.UNFIT,
-                "resume needs exactly one writable PostgreSQL, or the last primary's node; stop"
-                    + " every other writable server first, and any that is on an older timeline"
-                    + " than the last primary's: it lacks acknowledged writes"));
+        .orElseGet(() -> refuse(Kind.UNFIT, PauseDecision.withoutHolder(view)));
   }
 
   private static Verdict confirmFenced(RoleView view, Command.ConfirmFenced confirm) {
-    return awaited(view.state().phase(), confirm.node())
+    return awaited(view, confirm.node())
         .<Verdict>map(token -> new Verdict.Do(new LedgerEvent.PrimaryFenced(token, confirm.by())))
-        .orElseGet(() ->
-            conflict(
-                view,
-                confirm.node() + " is not an old or resuming primary that Regent is waiting for"));
+        .orElseGet(
+            () -> conflict(view, confirm.node() + " is not a primary that Regent is waiting for"));
   }
 
   /**
    * Returns the token that the cluster is waiting for this node to release. That includes the token
-   * of a node that is taking the lease again at the end of a pause. Such a token is never revoked
-   * automatically (H6), so if the node dies, only an operator can end the wait.
+   * of a primary that is absent during a pause, or is taking the lease again at its end. Such a
+   * token is never revoked automatically (H6), so if the node dies, only an operator can end the
+   * wait.
    */
-  private static Optional<Token> awaited(Phase phase, NodeId node) {
-    return switch (phase) {
+  private static Optional<Token> awaited(RoleView view, NodeId node) {
+    return switch (view.state().phase()) {
       case Phase.Revoked revoked when revoked.holder().node().equals(node) ->
           Optional.of(revoked.token());
       case Phase.Resuming resuming when resuming.holder().node().equals(node) ->
           Optional.of(resuming.token());
+      case Phase.Paused _ ->
+          PauseDecision.absentPrimary(view)
+              .filter(last -> last.node().equals(node))
+              .map(Promotion::token);
       case Phase.Revoked _, Phase.Resuming _ -> Optional.empty();
-      case Phase.Vacant _, Phase.Standby _, Phase.Bootstrapping _, Phase.Paused _ ->
-          Optional.empty();
+      case Phase.Vacant _, Phase.Standby _, Phase.Bootstrapping _ -> Optional.empty();
       case Phase.Granted _, Phase.Primary _, Phase.SwitchingOver _ -> Optional.empty();
     };
   }

@@ -331,9 +331,9 @@ public final class ChangeCommands {
           "confirm-fenced",
           "Confirm that the old primary's machine is off",
           """
-          Confirm that the machine of a revoked primary, or of a primary that should resume
-          after a pause, is powered off. The failover then continues without waiting for its
-          lease to expire.
+          Confirm that the machine of a revoked primary is powered off. The failover then
+          continues without waiting for its lease to expire. If the primary was lost during a
+          pause or after regent stop, the pause ends and a standby takes over.
 
           Warning: if the machine is still running, two nodes may accept writes.
           """,

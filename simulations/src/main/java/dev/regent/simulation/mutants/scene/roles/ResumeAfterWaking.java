@@ -4,11 +4,13 @@ import dev.regent.protocol.command.Command;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
+import java.util.Optional;
 
 /**
  * H6: the primary is down during a pause, and the previous primary, which was frozen, wakes up just
  * before the resume. It is then the only writable server, but the resume must not make it the
- * primary, because it lacks its successor's writes.
+ * primary, because it lacks its successor's writes. The resume accepts a loss, because A1 would
+ * otherwise refuse it too.
  */
 public final class ResumeAfterWaking implements Directed {
   @Override
@@ -26,7 +28,7 @@ public final class ResumeAfterWaking implements Directed {
         cluster.wake(SceneKit.A), SceneKit.seconds(2), () -> lastReport(cluster) != before);
     cluster
         .cut(SceneKit.A, SceneKit.W)
-        .ask(new Command.Resume("test"))
+        .ask(new Command.Resume("test", Optional.of(true)))
         .runFor(SceneKit.millis(100))
         .heal();
 

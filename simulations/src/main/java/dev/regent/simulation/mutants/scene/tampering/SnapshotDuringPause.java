@@ -11,9 +11,10 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.node.Snapshot;
 import dev.regent.simulation.world.postgres.ByHand;
-import java.util.Optional;
 
-/** A1: the primary's volume goes back while the cluster is stopped. */
+/**
+ * A1, H6: the primary's volume goes back while the cluster is stopped, so the standby takes over.
+ */
 public final class SnapshotDuringPause implements Directed {
   @Override
   public void play() {
@@ -23,11 +24,7 @@ public final class SnapshotDuringPause implements Directed {
     cluster.world().servers().forEach(server -> new ByHand(server).stop());
     cluster.runFor(seconds(5));
     snapshot.restoreData();
-    int acknowledged = cluster.world().acknowledged();
-    cluster.ask(new Command.Resume("ann")).runFor(seconds(30));
-    require(cluster.world().acknowledged() == acknowledged, "a takes no writes");
-    // A resume empties S, so only an operator can rule out that a had more than b.
-    cluster.ask(new Command.Failover(Optional.empty(), true, "ann")).settle();
+    cluster.ask(new Command.Resume("ann")).settle();
     require(cluster.primary().equals(B) && cluster.lost() == 0, "b serves every row");
   }
 }
