@@ -36,14 +36,21 @@
 #include "utils/wait_event.h"
 #endif
 
+/* CommitLibraryCheck asks for a restart while a server runs with a lower version. */
+#ifndef LIBRARY_VERSION
+#define LIBRARY_VERSION 1
+#endif
+
 PG_MODULE_MAGIC;
 PGDLLEXPORT void _PG_init(void);
+void regent_init_outside_commits(void);
 void regent_init_refusals(void);
 void regent_init_release(void);
 void regent_init_stop_writes(void);
 void regent_keep_read_only(void);
 
-static bool enabled = true;
+bool regent_enabled = true;
+static int version;
 static atomic_bool deferring, arrived[NSIG];
 static struct sigaction deferral, own_cancel_handler, own_terminate_handler;
 static ProcessUtility_hook_type next_utility;
@@ -60,7 +67,7 @@ static void on_signal(int number) {
 }
 
 static void defer_interrupts(void) {
-  if (deferring || !enabled || synchronous_commit <= SYNCHRONOUS_COMMIT_LOCAL_FLUSH) return;
+  if (deferring || !regent_enabled || synchronous_commit <= SYNCHRONOUS_COMMIT_LOCAL_FLUSH) return;
   deferring = true;
   sigaction(SIGINT, &deferral, &own_cancel_handler);
   sigaction(SIGTERM, &deferral, &own_terminate_handler);
@@ -119,7 +126,7 @@ static void await_recovered_commits(void) {
 static void on_transaction(XactEvent event, void *argument) {
   if (event == XACT_EVENT_PRE_COMMIT || event == XACT_EVENT_PRE_PREPARE) {
     /* The postmaster's death ends all waits, so this transaction may have read unconfirmed rows. */
-    if (enabled && !PostmasterIsAliveInternal())
+    if (regent_enabled && !PostmasterIsAliveInternal())
       ereport(FATAL, (errcode(ERRCODE_ADMIN_SHUTDOWN),
                       errmsg("terminating connection because the postmaster has exited")));
     if (IsLogicalWorker()) await_recovered_commits();
@@ -161,7 +168,11 @@ static void on_utility(PlannedStmt *plan, const char *text,
 void _PG_init(void) {
   DefineCustomBoolVariable("regent.protect_commits",
                            "Keeps a canceled commit waiting for the synchronous standby.", NULL,
-                           &enabled, true, PGC_SIGHUP, 0, NULL, NULL, NULL);
+                           &regent_enabled, true, PGC_SIGHUP, 0, NULL, NULL, NULL);
+  DefineCustomIntVariable("regent.library_version", "Shows the version of the commit library.",
+                          NULL, &version, LIBRARY_VERSION, LIBRARY_VERSION, LIBRARY_VERSION,
+                          PGC_INTERNAL, GUC_NO_SHOW_ALL | GUC_NOT_IN_SAMPLE | GUC_DISALLOW_IN_FILE,
+                          NULL, NULL, NULL);
   deferral.sa_handler = on_signal;
   /* Go's runtime requires SA_ONSTACK of every handler that can run on one of its threads. */
   deferral.sa_flags = SA_RESTART | SA_ONSTACK;
@@ -171,6 +182,7 @@ void _PG_init(void) {
   ProcessUtility_hook = on_utility;
   next_message = emit_log_hook;
   emit_log_hook = on_message;
+  regent_init_outside_commits();
   regent_init_refusals();
   regent_init_release();
   regent_init_stop_writes();

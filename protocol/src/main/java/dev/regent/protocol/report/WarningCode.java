@@ -39,7 +39,6 @@ public enum WarningCode {
   LOCAL_OVERRIDE("local-override"),
   LOGIN_REFUSED("login-refused"),
   MOUNT_POINT("mount-point"),
-  NAME_TAKEN("name-taken"),
   NEW_SESSIONS("new-sessions"),
   NO_DATAGRAMS("no-datagrams"),
   NO_HOT_STANDBY("no-hot-standby"),

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -49,7 +48,7 @@ class CanceledCommitsTest extends Deployment {
 
   @Test
   @Order(2)
-  void aSubscriptionLosesNoRowOnceItIsCorrectedAsStatusSays() {
+  void aSubscriptionWithDefaultOptionsLosesNoRow() {
     hosts.run(
         CLIENT, "install -d -o postgres data; " + AS_POSTGRES + bin + "/initdb -N -A trust data");
     hosts.run(
@@ -65,9 +64,6 @@ class CanceledCommitsTest extends Deployment {
             .formatted(hosts.address(CLIENT)));
     awaitValue(primary, "SELECT srsubstate FROM pg_subscription_rel", "r");
 
-    String correction = "ALTER SUBSCRIPTION inflow SET (synchronous_commit = on)";
-    hosts.awaitOutput(A, "regent status", Pattern.quote(correction));
-    query(primary, correction);
     hosts.start(
         CLIENT,
         "feeder",

@@ -87,8 +87,7 @@ record Alerts(VoterState voter, Quorum quorum, List<NodeView> nodes, List<String
           .anyMatch(left -> left.compareTo(URGENT_TIME_LEFT) < 0);
     }
     return (NodeReport.Warning.impairment(alert.code()).isPresent()
-            || WarningCode.hindrance(alert.code()).isPresent()
-            || alert.code().equals(WarningCode.NAME_TAKEN.text()))
+            || WarningCode.hindrance(alert.code()).isPresent())
         && nodes.stream()
             .anyMatch(node -> isPrimary(node) && alert.node().equals(Optional.of(node.node())));
   }

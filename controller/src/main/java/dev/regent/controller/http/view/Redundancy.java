@@ -120,9 +120,6 @@ final class Redundancy {
     if (!node.reportFresh()) {
       return Optional.of("the primary %s is silent".formatted(node.node()));
     }
-    if (warns(node, WarningCode.NAME_TAKEN)) {
-      return Optional.of("another replication client has confirmed commits in a standby's name");
-    }
     return node.writable() && node.open()
         ? aboutToStop(node).or(() -> impairment(node))
         : Optional.of("the primary %s does not serve writes yet".formatted(node.node()));

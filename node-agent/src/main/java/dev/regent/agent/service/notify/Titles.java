@@ -68,7 +68,6 @@ final class Titles {
           entry("local-override", "Node %s overrides a setting of the cluster"),
           entry("login-refused", "PostgreSQL on %s refuses Regent's login"),
           entry("mount-point", "A mount point on %s prevents replacing its data directory"),
-          entry("name-taken", "A replication client of %s uses a standby's name"),
           entry("new-sessions", "PostgreSQL on %s cannot start new sessions"),
           entry("no-datagrams", "Node %s cannot renew its lease by UDP"),
           entry("no-logical-anchor", "Logical slots would not survive a failover to %s"),

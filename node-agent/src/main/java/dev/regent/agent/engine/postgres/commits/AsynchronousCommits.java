@@ -18,9 +18,9 @@ import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 
 /**
- * Names each subscription, role, database and server setting whose {@code synchronous_commit} does
- * not wait for the standby's disk, with the statement that corrects it. The catalogs are the same
- * on all nodes, so a standby reports only its own server setting.
+ * Names each role, database and server setting whose {@code synchronous_commit} does not wait for
+ * the standby's disk, with the statement that corrects it. The catalogs are the same on all nodes,
+ * so a standby reports only its own server setting.
  */
 public record AsynchronousCommits(ServerContext server) implements PeriodicChecks.Check {
   /** The setting that lists the findings which the operator has marked as intended. */
@@ -68,7 +68,7 @@ public record AsynchronousCommits(ServerContext server) implements PeriodicCheck
       }
     }
     if (!session.isTrue("SELECT pg_is_in_recovery()")) {
-      Subscription.all(session).forEach(one -> found.add(of(one)));
+
       session
           .rows(OF_ROLES_AND_DATABASES, MOST_FINDINGS)
           .forEach(row -> found.add(of(row.get(0), row.get(1), row.get(2))));
@@ -88,14 +88,6 @@ public record AsynchronousCommits(ServerContext server) implements PeriodicCheck
     return file.equals(server.layout().config().toString())
         ? "remove it from node.conf, then restart Regent"
         : "remove line %s of %s, then regent reload".formatted(line, file);
-  }
-
-  private static Finding of(Subscription one) {
-    return new Finding(
-        "subscription:%s.%s".formatted(one.database(), one.name()),
-        one.synchronousCommit(),
-        "in database %s, ALTER SUBSCRIPTION %s SET (synchronous_commit = on)"
-            .formatted(one.database(), one.name()));
   }
 
   private static Finding of(String role, String database, String value) {

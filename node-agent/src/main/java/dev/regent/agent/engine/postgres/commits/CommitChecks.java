@@ -10,19 +10,11 @@ import java.io.IOException;
  * Runs the checks that warn of commits that a failover could lose, or that a past failover may have
  * lost.
  */
-public final class CommitChecks implements PeriodicChecks.Check {
-  private final ServerContext server;
-  private final TakenNames names;
-
-  public CommitChecks(ServerContext server) {
-    this.server = server;
-    this.names = new TakenNames(server);
-  }
-
+public record CommitChecks(ServerContext server) implements PeriodicChecks.Check {
   @Override
   public void run(SqlSession session) throws JobFailed, IOException {
     PossibleLoss.report(server);
-    names.run(session);
+
     new CommitLibraryCheck(server).run(session);
     new AsynchronousCommits(server).run(session);
   }

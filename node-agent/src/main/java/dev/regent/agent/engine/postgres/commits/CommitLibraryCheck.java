@@ -21,19 +21,28 @@ public record CommitLibraryCheck(ServerContext server) implements PeriodicChecks
   private static final String STATE =
       "SELECT EXISTS (SELECT FROM pg_settings WHERE name = ?), current_setting(?, true)";
 
-  private static final String WAIT =
-      "commits can wait for a running checkpoint after the loss of a standby or a failover. ";
+  /** The version in regent_commit.c. */
+  private static final int VERSION = 1;
+
+  private static final String IS_CURRENT =
+      "SELECT current_setting('regent.library_version', true)::int >= ?";
+
+  private static final String RISK =
+      "a failover can lose rows of subscriptions, repeat the numbers of sequences, and leave logical"
+          + " consumers with changes that it has discarded. ";
   private static final String OUTDATED =
       "PostgreSQL runs with the commit library of an earlier release, so "
-          + WAIT
+          + RISK
           + "Load the current one with regent restart once the cluster is redundant";
 
   @Override
   public void run(SqlSession session) throws JobFailed, IOException {
     String setting = ServerParameters.PROTECT_COMMITS;
     List<String> state = session.row(STATE, setting, setting);
-    boolean fine = CommitRelease.isAvailable(session) || SettingValues.same(state.get(1), "off");
     boolean isLoaded = state.get(0).equals("t");
+    boolean fine =
+        SettingValues.same(state.get(1), "off")
+            || (isLoaded && session.isTrue(IS_CURRENT, VERSION));
     server
         .warnings()
         .set(
@@ -43,8 +52,8 @@ public record CommitLibraryCheck(ServerContext server) implements PeriodicChecks
 
   private String missing() throws IOException {
     return "PostgreSQL runs without the commit library, so a failover can lose a commit that a"
-        + " client canceled and then saw succeed, and "
-        + WAIT
+        + " client canceled and then saw succeed, and commits can wait for a running checkpoint. Also, "
+        + RISK
         + new CommitLibrary(server)
             .failure()
             .map(Quote::forMessage)

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tells the operator of a failover that may have lost rows that a subscription had received. A
- * publisher never resends the rows that the old primary had confirmed to it, even if the new
- * primary lacks them.
+ * publisher never resends the rows that the old primary had confirmed to it. With synchronous
+ * replication, the commit library confirms only the rows that a standby has (S9).
  *
  * <p>No rows are missing if the primary was only restarted, or if this node received the old
  * primary's shutdown checkpoint. The check runs after the promotion, so clients do not wait for it.
@@ -30,6 +30,12 @@ public final class SubscriptionGaps implements PeriodicChecks.Check {
 
   /** The content of the {@link #marker} file after a promotion without a synchronous standby. */
   private static final String ASYNCHRONOUS = "asynchronous";
+
+  /** Leaves out the subscriptions of an online upgrade, which a failover ends (U7). */
+  private static final String SUBSCRIPTIONS =
+      "SELECT format('%I (database %I)', subname, datname)"
+          + " FROM pg_subscription JOIN pg_database d ON d.oid = subdbid"
+          + " WHERE subpublications <> '{regent_upgrade}' ORDER BY datname, subname LIMIT 10000";
 
   private final ServerContext server;
   private volatile boolean followed;
@@ -77,7 +83,7 @@ public final class SubscriptionGaps implements PeriodicChecks.Check {
     }
     List<String> state = session.row("SELECT pg_is_in_recovery(), EXISTS (TABLE pg_subscription)");
     if (state.get(0).equals("f")) {
-      judge(session, Subscription.all(session));
+      judge(session);
       followed = false;
       server.files().delete(marker);
     } else if (!marked && state.get(1).equals("t")) {
@@ -85,15 +91,13 @@ public final class SubscriptionGaps implements PeriodicChecks.Check {
     }
   }
 
-  private void judge(SqlSession session, List<Subscription> subscriptions)
-      throws JobFailed, IOException {
+  private void judge(SqlSession session) throws JobFailed, IOException {
     boolean asynchronous =
         promotedAlone || server.files().read(marker()).equals(Optional.of(ASYNCHRONOUS));
     List<String> exposed =
-        subscriptions.stream()
-            .filter(one -> asynchronous || AsynchronousCommits.isWeak(one.synchronousCommit()))
-            .map(one -> "%s (database %s)".formatted(one.name(), one.database()))
-            .toList();
+        asynchronous
+            ? session.rows(SUBSCRIPTIONS).stream().map(List::getFirst).toList()
+            : List.of();
     if (exposed.isEmpty()) {
       return;
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 class AsynchronousCommitsTest {
   private static final String SUBSCRIBE =
-      "CREATE SUBSCRIPTION %s CONNECTION '' PUBLICATION p WITH (connect = false%s)";
+      "CREATE SUBSCRIPTION inflow CONNECTION '' PUBLICATION p WITH (connect = false)";
 
   @Test
   @Tag("process")
@@ -35,8 +35,7 @@ class AsynchronousCommitsTest {
       a.becomeFirstPrimary();
       Nodes.execute(
           a,
-          SUBSCRIBE.formatted("inflow", ""),
-          SUBSCRIBE.formatted("safe", ", synchronous_commit = on"),
+          SUBSCRIBE,
           "CREATE ROLE \"Night, Batch\"",
           "ALTER ROLE \"Night, Batch\" SET synchronous_commit = local",
           "ALTER ROLE app IN DATABASE postgres SET synchronous_commit = remote_write",
@@ -46,22 +45,21 @@ class AsynchronousCommitsTest {
       String all = weak(a);
       assertThat(all)
           .contains(
-              "subscription:postgres.inflow has off",
               "role:\"Night, Batch\" has local",
               "role:postgres.app has remote_write",
               "role:ALL has no",
               "database:template1 has off",
               "server has off")
-          .doesNotContain("safe");
+          .doesNotContain("inflow");
 
       Path file = a.settings.dataDirectory().resolve("postgresql.conf");
       String before = Files.readString(file);
       Files.writeString(
           file, before + "regent.asynchronous_commits = 'server, role:\"Night, Batch\"'\n");
-      assertThat(weak(a)).contains("inflow").doesNotContain("Night", "server has");
+      assertThat(weak(a)).contains("template1").doesNotContain("Night", "server has");
 
       Files.writeString(file, before);
-      Matcher correction = Pattern.compile("ALTER .*?synchronous_commit( = on\\))?").matcher(all);
+      Matcher correction = Pattern.compile("ALTER .*?synchronous_commit").matcher(all);
       while (correction.find()) {
         Nodes.execute(a, correction.group());
       }
@@ -71,15 +69,12 @@ class AsynchronousCommitsTest {
 
   @Test
   @Tag("process")
-  void aFailoverIsReportedForWeakSubscriptionsAndASwitchoverIsNot() throws Exception {
+  void onlyAFailoverWithoutSynchronousReplicationIsReportedForSubscriptions() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = cluster.get(0);
       TestNode b = cluster.get(1);
       a.becomeFirstPrimary();
-      Nodes.execute(
-          a,
-          SUBSCRIBE.formatted("inflow", ""),
-          SUBSCRIBE.formatted("safe", ", synchronous_commit = on"));
+      Nodes.execute(a, SUBSCRIBE);
       b.follow(a, Remedy.NONE);
       awaitMarker(b, true);
       MajorVersionsTest.switchOver(a, b, 3);
@@ -92,9 +87,7 @@ class AsynchronousCommitsTest {
       a.cut();
       Nodes.lead(a, 4);
       awaitMarker(a, false);
-      assertThat(gap(a))
-          .contains("timeline 4", "inflow (database postgres)")
-          .doesNotContain("safe");
+      assertThat(gap(a)).isEmpty();
 
       b.follow(a, Remedy.REWIND);
       awaitMarker(b, true);
@@ -105,7 +98,7 @@ class AsynchronousCommitsTest {
       b.must(inPerformanceMode, JobResult.Promoted.class);
       b.restartEngine();
       awaitMarker(b, false);
-      assertThat(gap(b)).contains("timeline 5", "inflow", "safe");
+      assertThat(gap(b)).contains("timeline 5", "inflow (database postgres)");
     }
   }
 

@@ -8,8 +8,6 @@ import dev.regent.agent.engine.postgres.TestCluster;
 import dev.regent.agent.engine.postgres.TestNode;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.message.Remedy;
-import dev.regent.protocol.report.NodeReport;
-import dev.regent.protocol.report.WarningCode;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,13 +15,14 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.postgresql.replication.LogSequenceNumber;
 import org.postgresql.replication.PGReplicationStream;
@@ -66,47 +65,39 @@ class S7NamesTest {
     }
   }
 
-  @Test
-  void anotherClientUnderTheNameIsReportedUntilTheStandbyHasItsCommits() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anotherClientUnderTheNameConfirmsNoCommit(boolean hasRegentsRole) throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = cluster.get(0);
       TestNode b = cluster.get(1);
       a.becomeFirstPrimary();
       b.follow(a, Remedy.COPY);
       a.sync(new SyncRule(1, List.of(b.id)));
-      TakenNames check = new TakenNames(a.engine.server());
-      assertThat(Nodes.warning(a, _ -> check, WarningCode.NAME_TAKEN)).isEmpty();
       b.cut();
       Future<?> commit = Nodes.startWaiting(a, () -> insert(a));
 
-      try (Connection stranger = replicationClient(a, "b")) {
+      try (Connection stranger =
+          hasRegentsRole
+              ? replicationClient(a, "regent_repl", a.settings.secrets().replication())
+              : replicationClient(a, "app", "app")) {
         confirmEverything(a, stranger);
-        commit.get();
-
-        assertThat(a.view().walSenders()).isEmpty();
-        TestNode.await(() -> warning(a).isPresent(), "the warning");
-        assertThat(Nodes.warning(a, _ -> check, WarningCode.NAME_TAKEN))
-            .contains("role regent_repl on 127.0.0.1", "under the name \"b\"");
+        Nodes.awaitTrue(a, "SELECT bool_or(flush_lsn IS NOT NULL) " + WAL_STREAM);
+        assertThat(a.query("SELECT sync_state " + WAL_STREAM)).isEqualTo("async");
+        assertThat(a.query("SELECT count(*) " + Nodes.WAITING)).isEqualTo("1");
       }
-      Nodes.awaitTrue(a, "SELECT count(*) = 0 " + WAL_STREAM);
-      assertThat(Nodes.warning(a, _ -> check, WarningCode.NAME_TAKEN)).isNotEmpty();
       b.follow(a, Remedy.NONE);
-      TestNode.await(() -> warning(a).isEmpty(), "the end of the warning");
+      commit.get();
     }
   }
 
-  private static Optional<NodeReport.Warning> warning(TestNode node) {
-    return node.observe().warnings().stream()
-        .filter(one -> one.is(WarningCode.NAME_TAKEN))
-        .findAny();
-  }
-
-  private static Connection replicationClient(TestNode server, String name) throws SQLException {
+  private static Connection replicationClient(TestNode server, String role, String password)
+      throws SQLException {
     Properties properties = new Properties();
-    properties.setProperty("user", "regent_repl");
-    properties.setProperty("password", server.settings.secrets().replication());
-    properties.setProperty("ApplicationName", name);
-    properties.setProperty("replication", "true");
+    properties.setProperty("user", role);
+    properties.setProperty("password", password);
+    properties.setProperty("ApplicationName", "b");
+    properties.setProperty("replication", "database");
     properties.setProperty("preferQueryMode", "simple");
     properties.setProperty("assumeMinServerVersion", "12");
     properties.setProperty("options", "-c wal_sender_timeout=0");

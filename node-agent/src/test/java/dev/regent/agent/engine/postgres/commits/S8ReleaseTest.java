@@ -220,13 +220,12 @@ class S8ReleaseTest {
       assertThat(a.warning(WarningCode.COMMIT_LIBRARY)).contains("without", "running checkpoint");
 
       a.engine.close();
-      Path earlier =
-          Nodes.buildLibrary(a, "-Wl,--wrap=regent_init_release ../../test/c/no_release.c");
+      Path earlier = Nodes.buildLibrary(a, "-DLIBRARY_VERSION=0");
       try (SqlSession session = a.engine.server().sessions().fresh()) {
         session.run("LOAD ?", earlier.toString());
         new CommitLibraryCheck(a.engine.server()).run(session);
       }
-      assertThat(a.warning(WarningCode.COMMIT_LIBRARY)).contains("earlier", "running checkpoint");
+      assertThat(a.warning(WarningCode.COMMIT_LIBRARY)).contains("earlier", "regent restart");
     }
   }
 

@@ -211,6 +211,7 @@ class SlotTakeoverTest {
       b.must(new Job.Open());
 
       assertThat(b.query(SLOTS)).isEqualTo("cdc");
+      b.sync(SyncRule.NONE);
       assertThat(changes(b)).contains("id[integer]:1");
     }
   }

@@ -1,0 +1,109 @@
+package dev.regent.agent.engine.postgres.commits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.regent.agent.engine.postgres.Programs;
+import dev.regent.agent.engine.postgres.TestCluster;
+import dev.regent.agent.engine.postgres.TestNode;
+import dev.regent.protocol.SyncRule;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+@Tag("process")
+@DisplayName("S9: nothing that depends on unconfirmed WAL leaves the primary")
+class S9OutsideCommitsTest {
+  private static final String SUBSCRIBE =
+      "CREATE SUBSCRIPTION s CONNECTION 'host=127.0.0.1 port=%d dbname=postgres user=app"
+          + " password=app' PUBLICATION p WITH (copy_data = false)";
+
+  static List<Path> programs() {
+    return Programs.all();
+  }
+
+  @Test
+  void consumersSubscriptionsAndSequencesWait() throws Exception {
+    onEveryVersion(Programs.chosen());
+  }
+
+  @Tag("versions")
+  @ParameterizedTest
+  @MethodSource("programs")
+  void onEveryVersion(Path programs) throws Exception {
+    try (TestCluster source = new TestCluster(programs, "logical", List.of("p"));
+        TestCluster target = new TestCluster(programs, "replica", List.of("s"))) {
+      TestNode publisher = source.get(0);
+      TestNode subscriber = target.get(0);
+      publisher.becomeFirstPrimary();
+      subscriber.becomeFirstPrimary();
+      Nodes.execute(publisher, "CREATE PUBLICATION p FOR TABLE rows", "CREATE SEQUENCE numbers");
+      Nodes.execute(subscriber, SUBSCRIBE.formatted(publisher.endpoint.port()));
+      Nodes.awaitTrue(subscriber, "SELECT count(received_lsn) = 1 FROM pg_stat_subscription");
+
+      aConsumerGetsNoUnconfirmedRow(publisher, subscriber);
+      aSubscriptionConfirmsNoUnconfirmedRow(publisher, subscriber);
+      Nodes.execute(subscriber, "DROP SUBSCRIPTION s");
+      aQueryReturnsNoUnconfirmedResult(publisher);
+    }
+  }
+
+  private static void aConsumerGetsNoUnconfirmedRow(TestNode publisher, TestNode subscriber)
+      throws SQLException {
+    publisher.sync(SyncRule.BLOCK);
+    Nodes.execute(publisher, "SET synchronous_commit = local", "INSERT INTO rows VALUES (1)");
+
+    Nodes.awaitTrue(publisher, "SELECT bool_or(backend_type = 'walsender') " + Nodes.WAITING);
+    assertThat(subscriber.query("SELECT count(*) FROM rows")).isEqualTo("0");
+
+    publisher.sync(SyncRule.NONE);
+    Nodes.awaitTrue(subscriber, "SELECT count(*) = 1 FROM rows");
+  }
+
+  private static void aSubscriptionConfirmsNoUnconfirmedRow(TestNode publisher, TestNode subscriber)
+      throws SQLException {
+    subscriber.sync(SyncRule.BLOCK);
+    publisher.insert(2);
+    String confirmed =
+        "SELECT confirmed_flush_lsn >= '%s' FROM pg_replication_slots WHERE slot_name = 's'"
+            .formatted(publisher.query("SELECT pg_current_wal_flush_lsn()"));
+
+    Nodes.awaitTrue(subscriber, "SELECT count(*) = 1 " + Nodes.WAITING);
+    assertThat(publisher.query(confirmed)).isEqualTo("f");
+
+    subscriber.sync(SyncRule.NONE);
+    Nodes.awaitTrue(publisher, confirmed);
+  }
+
+  private static void aQueryReturnsNoUnconfirmedResult(TestNode node) throws Exception {
+    node.query("SELECT pg_create_logical_replication_slot('polled', 'test_decoding')");
+    node.sync(SyncRule.BLOCK);
+    try (Connection client = node.client()) {
+      client.setAutoCommit(false);
+      client.createStatement().execute("INSERT INTO rows VALUES (100 + nextval('numbers'))");
+      client.createStatement().execute("TABLE rows");
+      client.rollback();
+      for (String query :
+          List.of("nextval('numbers')", "pg_logical_slot_get_changes('polled', NULL, NULL)")) {
+        Statement statement = client.createStatement();
+        Future<?> result = Nodes.startWaiting(node, () -> statement.execute("SELECT " + query));
+        statement.cancel();
+        assertThatThrownBy(result::get).hasMessageContaining("canceling statement");
+        client.rollback();
+      }
+      Future<?> number =
+          Nodes.startWaiting(
+              node, () -> client.createStatement().execute("SELECT nextval('numbers')"));
+      node.sync(SyncRule.NONE);
+      number.get();
+    }
+  }
+}
