@@ -82,8 +82,10 @@ public record DataProcesses(Layout layout) {
         && isPolling(postmaster.pid()).orElse(false);
   }
 
-  /** Returns nothing if the kernel does not tell. */
-  static Optional<Boolean> isPolling(long pid) {
+  /**
+   * Returns whether a process sleeps in select or epoll, or nothing if the kernel does not tell.
+   */
+  public static Optional<Boolean> isPolling(long pid) {
     try {
       String sleepsIn = ProcessStat.waitChannel(pid);
       return sleepsIn.equals("0")
@@ -197,15 +199,16 @@ public record DataProcesses(Layout layout) {
         .forEach(process -> signal(process.pid(), Libc.SIGKILL));
   }
 
-  /** Examines the startup process and the WAL receiver. */
-  public RecoveryProcesses ofRecovery() {
-    List<Long> all = left();
-    return RecoveryProcesses.of(
-        titled(all, RECOVERS).findFirst(), titled(all, RECEIVES).findFirst());
+  private Stream<Long> startupProcesses() {
+    return startupAmong(left());
   }
 
-  private Stream<Long> startupProcesses() {
-    return titled(left(), RECOVERS);
+  public static Stream<Long> startupAmong(List<Long> processes) {
+    return titled(processes, RECOVERS);
+  }
+
+  public static Stream<Long> receiversAmong(List<Long> processes) {
+    return titled(processes, RECEIVES);
   }
 
   private static Stream<Long> titled(List<Long> processes, Pattern title) {

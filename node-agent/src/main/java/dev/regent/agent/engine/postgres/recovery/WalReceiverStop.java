@@ -8,6 +8,7 @@ import dev.regent.agent.engine.postgres.server.ConfigFiles;
 import dev.regent.agent.engine.postgres.server.DataDirectory;
 import dev.regent.agent.engine.postgres.server.FastShutdown;
 import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.wal.RecoveryProcesses;
 import dev.regent.agent.linux.process.Libc;
 import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.DurationFormat;
@@ -97,7 +98,7 @@ public record WalReceiverStop(ServerContext server, DataDirectory directory) {
    */
   private boolean isAsleep() throws JobFailed {
     if (server.isStarting()) {
-      return server.processes().ofRecovery().isAsleep();
+      return RecoveryProcesses.of(server.processes()).isAsleep();
     }
     return server
         .sql()
@@ -116,7 +117,7 @@ public record WalReceiverStop(ServerContext server, DataDirectory directory) {
 
   private List<Long> receivers() throws JobFailed {
     return server.isStarting()
-        ? server.processes().ofRecovery().receiver().stream().boxed().toList()
+        ? RecoveryProcesses.of(server.processes()).receiver().stream().boxed().toList()
         : server.sql().rows(RECEIVERS).stream().map(row -> Long.valueOf(row.getFirst())).toList();
   }
 }

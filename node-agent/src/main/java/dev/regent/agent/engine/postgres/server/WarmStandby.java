@@ -2,8 +2,8 @@ package dev.regent.agent.engine.postgres.server;
 
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.process.DataProcesses;
-import dev.regent.agent.engine.postgres.process.RecoveryProcesses;
 import dev.regent.agent.engine.postgres.wal.RecordScan;
+import dev.regent.agent.engine.postgres.wal.RecoveryProcesses;
 import dev.regent.agent.engine.postgres.wal.WalFiles;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
@@ -89,7 +89,7 @@ public final class WarmStandby {
       }
       examinedAt = server.waits().now();
       // The processes are read before the WAL, so that a receiver that has gone has written it all.
-      RecoveryProcesses processes = server.processes().ofRecovery();
+      RecoveryProcesses processes = RecoveryProcesses.of(server.processes());
       boolean isDelayed = RegentSettings.isDelayed(server.layout());
       boolean isReceiving = processes.receiver().isPresent();
       boolean awaitsWal =

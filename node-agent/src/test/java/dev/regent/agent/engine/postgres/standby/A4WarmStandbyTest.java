@@ -11,6 +11,7 @@ import dev.regent.agent.engine.postgres.TestNode;
 import dev.regent.agent.engine.postgres.layout.Layout;
 import dev.regent.agent.engine.postgres.process.DataProcesses;
 import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.wal.RecoveryProcesses;
 import dev.regent.agent.engine.postgres.wal.WalFiles;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
@@ -175,7 +176,8 @@ class A4WarmStandbyTest {
       AtomicLong nanos = new AtomicLong();
       Thread start = Thread.startVirtualThread(() -> a.run(new Job.Start()));
       DataProcesses processes = a.engine.server().processes();
-      TestNode.await(() -> processes.ofRecovery().isAsleep(), "recovery waits for the segment");
+      TestNode.await(
+          () -> RecoveryProcesses.of(processes).isAsleep(), "recovery waits for the segment");
       start.interrupt();
       start.join();
       ServerContext other =

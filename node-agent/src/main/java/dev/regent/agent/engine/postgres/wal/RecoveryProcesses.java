@@ -1,8 +1,9 @@
-package dev.regent.agent.engine.postgres.process;
+package dev.regent.agent.engine.postgres.wal;
 
-import dev.regent.agent.engine.postgres.wal.WalFiles;
+import dev.regent.agent.engine.postgres.process.DataProcesses;
 import dev.regent.agent.linux.process.ProcessStat;
 import dev.regent.agent.linux.process.Processes;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -21,7 +22,10 @@ public record RecoveryProcesses(
     OptionalLong receiver,
     Optional<String> receiving) {
 
-  static RecoveryProcesses of(Optional<Long> startup, Optional<Long> receiver) {
+  public static RecoveryProcesses of(DataProcesses processes) {
+    List<Long> all = processes.left();
+    Optional<Long> startup = DataProcesses.startupAmong(all).findFirst();
+    Optional<Long> receiver = DataProcesses.receiversAmong(all).findFirst();
     return new RecoveryProcesses(
         startup.filter(RecoveryProcesses::awaitsLatch).isPresent(),
         startup.flatMap(pid -> Processes.openFile(pid, WalFiles::isSegment)),
