@@ -12,12 +12,14 @@ import java.util.stream.Collectors;
  * @param lagBytes how far a standby may be behind
  * @param replicationState {@code streaming} or {@code in archive recovery}
  * @param written whether {@code lag} refers to the received WAL instead of the replayed WAL
+ * @param acceptsStale whether a standby passes although it receives no WAL
  * @param tags the tags that the node must have, with their values
  */
 public record Filter(
     Optional<Long> lagBytes,
     Optional<String> replicationState,
     boolean written,
+    boolean acceptsStale,
     Map<String, String> tags) {
   private static final String TAG = "tag_";
 
@@ -30,7 +32,9 @@ public record Filter(
     record Bad(String message) implements Parsed {}
   }
 
-  /** Reads the parameters that Patroni knows and ignores others, as Patroni does. */
+  /**
+   * Reads {@code stale} and the parameters that Patroni knows, and ignores others, as Patroni does.
+   */
   public static Parsed parse(Map<String, String> query) {
     Optional<String> lag = Optional.ofNullable(query.get("lag"));
     Optional<Long> bytes = lag.flatMap(PatroniValues::parseBytes).filter(size -> size >= 0);
@@ -49,6 +53,7 @@ public record Filter(
             bytes,
             Optional.ofNullable(query.get("replication_state")),
             mode.equals("write"),
+            "true".equals(query.get("stale")),
             query.entrySet().stream()
                 .filter(asked -> asked.getKey().startsWith(TAG))
                 .collect(
@@ -58,7 +63,8 @@ public record Filter(
 
   /** Returns this filter with a limit on the lag, unless the request has set its own. */
   Filter withinAtMost(long bytes) {
-    return new Filter(lagBytes.or(() -> Optional.of(bytes)), replicationState, written, tags);
+    return new Filter(
+        lagBytes.or(() -> Optional.of(bytes)), replicationState, written, acceptsStale, tags);
   }
 
   boolean admits(LocalNode node) {

@@ -11,7 +11,10 @@ public final class Health {
   /** Returns whether the check answers 200. Otherwise it answers 503. */
   public static boolean isPassed(Probe probe, Filter filter, LocalNode node) {
     // A delayed standby passes only if the request says how much lag it accepts.
-    boolean current = !node.isDelayed() || filter.lagBytes().isPresent();
+    boolean current =
+        node.isDelayed()
+            ? filter.lagBytes().isPresent()
+            : filter.acceptsStale() || !node.mayBeStale();
     boolean replica = node.isReplica() && node.takesReaders() && current && filter.admits(node);
     return switch (probe) {
       case PRIMARY -> node.isPrimary();

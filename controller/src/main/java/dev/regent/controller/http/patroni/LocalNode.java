@@ -2,6 +2,7 @@ package dev.regent.controller.http.patroni;
 
 import dev.regent.controller.http.view.NodeViews;
 import dev.regent.controller.http.view.Positions;
+import dev.regent.controller.http.view.Quorum;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.Lsn;
@@ -147,6 +148,25 @@ public record LocalNode(
         .flatMap(told -> told.postgres().receiver())
         .filter(PostgresView.Receiver::streaming)
         .isPresent();
+  }
+
+  /**
+   * Returns whether a primary may be writing rows that this standby does not receive. Only a node
+   * that has a majority can know that there is no primary.
+   */
+  boolean mayBeStale() {
+    return !isStreaming()
+        && !(Quorum.of(voter, now).held()
+            && voter.replica().state().filter(state -> !mayHavePrimary(state.phase())).isPresent());
+  }
+
+  /** A switchover ends the stream only when its primary stops. */
+  private static boolean mayHavePrimary(Phase phase) {
+    return switch (phase) {
+      case Phase.Primary _, Phase.Paused _, Phase.Resuming _, Phase.Standby _ -> true;
+      case Phase.Vacant _, Phase.Bootstrapping _, Phase.Granted _ -> false;
+      case Phase.SwitchingOver _, Phase.Revoked _ -> false;
+    };
   }
 
   /**
