@@ -22,11 +22,12 @@ record Round(Client client, Set<Work> kinds) {
   /** Every table has a primary key, because an online upgrade needs one. */
   private static final String TABLES =
       """
-      DROP TABLE IF EXISTS marks, shared, locked, indexed;
+      DROP TABLE IF EXISTS marks, shared, locked, reserved, indexed;
       CREATE TABLE marks (work text, opening int, n int, filler text,
         PRIMARY KEY (opening, n, work));
       CREATE TABLE shared (n int PRIMARY KEY, opening int);
       CREATE TABLE locked (n int PRIMARY KEY);
+      CREATE TABLE reserved (n int PRIMARY KEY);
       CREATE TABLE indexed (n int PRIMARY KEY, value int);
       INSERT INTO shared SELECT generate_series(1, %d);
       INSERT INTO indexed SELECT n, n FROM generate_series(1, 1000) n\
@@ -58,6 +59,9 @@ record Round(Client client, Set<Work> kinds) {
       if (kinds.contains(Work.PREPARED)) {
         String mark = "INSERT INTO marks VALUES ('PREPARED', 0, i)";
         sql.run("BEGIN; " + OpenWork.inSubtransactions(preparedRows(), mark));
+        if (kinds.contains(Work.EXCLUSIVE_LOCK)) {
+          sql.run("LOCK reserved");
+        }
         sql.run("PREPARE TRANSACTION 'untidy'");
       }
     }
