@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -107,6 +109,21 @@ class RestoreTestTest {
     assertThat(cluster.cluster().servers())
         .noneMatch(
             server -> Files.exists(Path.of(server.dataDirectory() + ".regent_restore_test")));
+  }
+
+  @Test
+  @Order(4)
+  @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void theLockOfAPreparedTransactionDoesNotHoldTheTestUp() throws Exception {
+    cluster.regent("settings", "set", "max_prepared_transactions=1").succeeded();
+    cluster.regent("restart", "--pending").succeeded();
+    cluster.awaitRedundant();
+    cluster.run("CREATE TABLE locked (id int PRIMARY KEY)");
+    cluster.run("BEGIN; LOCK locked; PREPARE TRANSACTION 'it''s locked'");
+
+    cluster.regent("backup", "test").succeeded();
+
+    assertThat(cluster.value("SELECT gid FROM pg_prepared_xacts")).isEqualTo("it's locked");
   }
 
   private String status() {

@@ -120,7 +120,7 @@ record RestoreTestRun(
       return "every database opens, but the data was not checked, because PostgreSQL 13"
           + " has no pg_amcheck";
     }
-    updateAmcheck(new Databases(copy.server()));
+    prepareForAmcheck(new Databases(copy.server()));
     PlainSql login = copy.sql();
     List<String> command =
         List.of(
@@ -135,10 +135,17 @@ record RestoreTestRun(
     return "pg_amcheck found no corruption";
   }
 
-  /** Updates the amcheck extension, which can be too old for pg_amcheck after a major upgrade. */
-  private static void updateAmcheck(Databases databases) throws JobFailed {
+  /**
+   * Rolls back the copy's prepared transactions, because pg_amcheck would wait for their locks
+   * forever. Also updates the amcheck extension, which can be too old after a major upgrade.
+   */
+  private static void prepareForAmcheck(Databases databases) throws JobFailed {
     for (String database : databases.names()) {
       try (SqlSession session = databases.open(database)) {
+        for (List<String> prepared :
+            session.rows("SELECT gid FROM pg_prepared_xacts WHERE database = current_database()")) {
+          session.run("ROLLBACK PREPARED ?", prepared.getFirst());
+        }
         if (session.isTrue("SELECT count(*) > 0 FROM pg_extension WHERE extname = 'amcheck'")) {
           session.run("ALTER EXTENSION amcheck UPDATE");
         }
