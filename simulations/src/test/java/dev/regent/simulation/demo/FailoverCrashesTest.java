@@ -54,8 +54,8 @@ class FailoverCrashesTest {
     settings.putAll(UntidyWorkload.SETTINGS);
     settings.putAll(untidiness.hasOwnArchive() ? archive.quotedSettings() : Map.of());
 
-    try (LocalCluster cluster =
-        new LocalCluster(plan.withSettings(settings), System.out::println)) {
+    LocalCluster cluster = new LocalCluster(plan.withSettings(settings), System.out::println);
+    try (cluster) {
       cluster.start(false);
       cluster.awaitReady();
       runDrills(cluster);
@@ -103,7 +103,7 @@ class FailoverCrashesTest {
     public Running begin(Place place) {
       workload.open(servers, Work.selected());
       return new Running() {
-        /** The cluster must become redundant while the work is still open. */
+        // The cluster must become redundant while the work is still open.
         @Override
         public void stop() {}
 

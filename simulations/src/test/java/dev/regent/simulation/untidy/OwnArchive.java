@@ -83,7 +83,7 @@ public record OwnArchive(Path directory) {
         missing.add(name);
       }
     }
-    return missing;
+    return List.copyOf(missing);
   }
 
   private static long numberOf(String segment) {

@@ -151,8 +151,9 @@ record Round(Client client, Set<Work> kinds) {
           """
           SELECT indisvalid AND (SELECT count(*) = 1 FROM indexed WHERE value = -1)
             FROM pg_index WHERE indexrelid = to_regclass('%s')\
-          """;
-      if (kinds.contains(Work.CREATE_INDEX) && !sql.isTrue(isIndexed.formatted(name))) {
+          """
+              .formatted(name);
+      if (kinds.contains(Work.CREATE_INDEX) && !sql.isTrue(isIndexed)) {
         throw new DrillFailed("the index %s is missing, invalid or incomplete".formatted(name));
       }
     }
