@@ -106,8 +106,7 @@ record Round(Client client, Set<Work> kinds) {
               .formatted(position));
     } catch (DrillFailed failed) {
       // A standby that has started among the subtransactions stays closed until they end.
-      if (!(failed.getCause() instanceof SQLException cause
-          && "57P03".equals(cause.getSQLState()))) {
+      if (!Sql.isNotYetAccepted(failed)) {
         throw failed;
       }
     }

@@ -43,12 +43,20 @@ public final class Replication {
                   + "::bit(32)::int");
       String position = position(sql);
       for (Server standby : standbys) {
-        String missing = missing(standby, timeline, position, superuser);
-        if (!missing.isEmpty()) {
-          return missing;
+        try {
+          String missing = missing(standby, timeline, position, superuser);
+          if (!missing.isEmpty()) {
+            return missing;
+          }
+        } catch (DrillFailed failed) {
+          // A standby that has started among many open subtransactions replays, but refuses SQL.
+          if (!Sql.isNotYetAccepted(failed)
+              || !haveReached(sql, "replay_lsn", position, standbys.size())) {
+            throw failed;
+          }
         }
       }
-      return areFlushed(sql, position, standbys.size())
+      return haveReached(sql, "flush_lsn", position, standbys.size())
           ? ""
           : "a standby has not flushed %s yet".formatted(position);
     }
@@ -71,12 +79,12 @@ public final class Replication {
     }
   }
 
-  private static boolean areFlushed(Sql primary, String position, int standbys) {
+  private static boolean haveReached(Sql primary, String column, String position, int standbys) {
     return becomesTrue(
         primary,
         ("SELECT count(*) >= %d FROM pg_stat_replication"
-                + " WHERE state = 'streaming' AND flush_lsn >= '%s'")
-            .formatted(standbys, position));
+                + " WHERE state = 'streaming' AND %s >= '%s'")
+            .formatted(standbys, column, position));
   }
 
   private static boolean becomesTrue(Sql server, String query) {

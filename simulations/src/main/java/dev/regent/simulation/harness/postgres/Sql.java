@@ -69,6 +69,11 @@ public final class Sql implements AutoCloseable {
     }
   }
 
+  /** Returns whether {@link #at} failed because the server accepts no connections at present. */
+  public static boolean isNotYetAccepted(DrillFailed failed) {
+    return failed.getCause() instanceof SQLException cause && "57P03".equals(cause.getSQLState());
+  }
+
   /** Runs a statement and ignores its result. */
   public void run(String sql) throws SQLException {
     statement.execute(sql);
