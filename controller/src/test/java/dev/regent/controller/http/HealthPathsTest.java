@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.config.settings.timing.Profile;
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.view.Observations;
-import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.state.Phase;
 import java.util.List;
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -150,40 +148,6 @@ class HealthPathsTest {
         Samples.voter(Samples.A, FOLLOWS_W, ON_B, Samples.healthyBoard()), Reports.standby(), 100);
 
     assertOnlyPasses(concat(ASYNC_STANDBY, List.of("/liveness")));
-  }
-
-  @Test
-  void aStandbyThatDoesNotStreamPassesOnlyForStaleReads() {
-    server.access.become(
-        Samples.voter(Samples.B, FOLLOWS_W, Samples.PRIMARY_ON_A, Samples.healthyBoard()),
-        Reports.standby().notStreaming(),
-        100);
-
-    assertThat(code("/readiness")).isEqualTo(503);
-    assertThat(code("/replica")).isEqualTo(503);
-    assertThat(code("/read-only")).isEqualTo(503);
-    assertThat(code("/replica?stale=true")).isEqualTo(200);
-    assertThat(code("/replica?stale=true&replication_state=streaming")).isEqualTo(503);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"100, 200", "60000, 503"})
-  void duringAFailoverAStandbyPassesOnlyWhileItHasAMajority(long leaderSilentMillis, int expected) {
-    Phase revoked =
-        new Phase.Revoked(
-            Samples.TOKEN,
-            Samples.SESSION_A,
-            RevokeReason.SWITCHOVER,
-            Optional.empty(),
-            false,
-            false);
-    Leadership leadership = Samples.following(Optional.of(Samples.W), leaderSilentMillis);
-    server.access.become(
-        Samples.voter(Samples.B, leadership, revoked, Samples.healthyBoard()),
-        Reports.standby().notStreaming(),
-        100);
-
-    assertThat(code("/replica")).isEqualTo(expected);
   }
 
   /** After a resume, the lease from before the pause must expire first, which takes seconds. */

@@ -49,7 +49,8 @@ class FailoverCrashesTest {
     String arguments = "-Dregent.seed=%d %s".formatted(seed, untidiness.arguments());
     System.out.println(arguments);
     ClusterPlan plan = DemoClusterTest.plan(directory);
-    OwnArchive archive = OwnArchive.create(plan.root().resolveSibling("archive"));
+    // The root may lie directly in /var/tmp, where a fixed name would be shared between runs.
+    OwnArchive archive = OwnArchive.create(Path.of(plan.root() + "-archive"));
     Map<String, String> settings = new TreeMap<>(plan.settings());
     settings.putAll(UntidyWorkload.SETTINGS);
     settings.putAll(untidiness.hasOwnArchive() ? archive.quotedSettings() : Map.of());

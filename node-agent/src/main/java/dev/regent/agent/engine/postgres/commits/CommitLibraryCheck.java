@@ -28,8 +28,8 @@ public record CommitLibraryCheck(ServerContext server) implements PeriodicChecks
       "SELECT current_setting('regent.library_version', true)::int >= ?";
 
   private static final String RISK =
-      "a failover can lose rows of subscriptions, repeat the numbers of sequences, and leave logical"
-          + " consumers with changes that it has discarded. ";
+      "a failover can lose rows of subscriptions, repeat the numbers of sequences, and leave"
+          + " logical consumers with changes that it has discarded. ";
   private static final String OUTDATED =
       "PostgreSQL runs with the commit library of an earlier release, so "
           + RISK
@@ -52,7 +52,8 @@ public record CommitLibraryCheck(ServerContext server) implements PeriodicChecks
 
   private String missing() throws IOException {
     return "PostgreSQL runs without the commit library, so a failover can lose a commit that a"
-        + " client canceled and then saw succeed, and commits can wait for a running checkpoint. Also, "
+        + " client canceled and then saw succeed, and commits can wait for a running checkpoint."
+        + " Also, "
         + RISK
         + new CommitLibrary(server)
             .failure()

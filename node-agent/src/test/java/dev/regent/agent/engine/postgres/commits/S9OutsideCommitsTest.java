@@ -22,10 +22,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("process")
 @DisplayName("S9: nothing that depends on unconfirmed WAL leaves the primary")
 class S9OutsideCommitsTest {
-  private static final String SUBSCRIBE =
-      "CREATE SUBSCRIPTION s CONNECTION 'host=127.0.0.1 port=%d dbname=postgres user=app"
-          + " password=app' PUBLICATION p WITH (copy_data = false)";
-
   static List<Path> programs() {
     return Programs.all();
   }
@@ -46,7 +42,11 @@ class S9OutsideCommitsTest {
       publisher.becomeFirstPrimary();
       subscriber.becomeFirstPrimary();
       Nodes.execute(publisher, "CREATE PUBLICATION p FOR TABLE rows", "CREATE SEQUENCE numbers");
-      Nodes.execute(subscriber, SUBSCRIBE.formatted(publisher.endpoint.port()));
+      Nodes.execute(
+          subscriber,
+          ("CREATE SUBSCRIPTION s CONNECTION 'host=127.0.0.1 port=%d dbname=postgres user=app"
+                  + " password=app' PUBLICATION p WITH (copy_data = false)")
+              .formatted(publisher.endpoint.port()));
       Nodes.awaitTrue(subscriber, "SELECT count(received_lsn) = 1 FROM pg_stat_subscription");
 
       aConsumerGetsNoUnconfirmedRow(publisher, subscriber);
