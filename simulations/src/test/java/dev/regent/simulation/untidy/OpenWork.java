@@ -118,10 +118,13 @@ final class OpenWork implements AutoCloseable {
         .formatted(pids.getLast());
   }
 
-  /** The server holds back the last few rows, so the proof asks for nine tenths of the bytes. */
+  /**
+   * The server holds back the last few rows, so the proof asks for nine tenths of the bytes. It
+   * counts them in the WAL, because the table does not grow if it has been vacuumed.
+   */
   private String copy() throws SQLException {
     Sql sql = session();
-    String size = sql.value("SELECT pg_relation_size('marks')");
+    String start = sql.value("SELECT pg_current_wal_insert_lsn()");
     CopyIn copy =
         sql.connection().unwrap(PGConnection.class).getCopyAPI().copyIn("COPY marks FROM STDIN");
     String filler = "x".repeat(COPIED_ROW_BYTES);
@@ -134,8 +137,8 @@ final class OpenWork implements AutoCloseable {
     endings.add(copy::endCopy);
     expect(Work.COPY, COPIED_ROWS);
     return lastSessionHas(
-        "state = 'active' AND backend_xid IS NOT NULL AND pg_relation_size('marks') - %s > %d"
-            .formatted(size, COPIED_ROWS * COPIED_ROW_BYTES / 10 * 9));
+        "state = 'active' AND backend_xid IS NOT NULL AND pg_current_wal_insert_lsn() - '%s' > %d"
+            .formatted(start, COPIED_ROWS * COPIED_ROW_BYTES / 10 * 9));
   }
 
   /** The statement has committed its invalid index, and waits for a writer of the table. */
