@@ -165,6 +165,9 @@ public final class HealthService implements Service, HealthAccess {
   private void step() {
     Optional<NodeReport> own = answering();
     if (own.isEmpty()) {
+      if (engine.isWarmStandby()) {
+        pages.scanIfRequested();
+      }
       return;
     }
     link.check(

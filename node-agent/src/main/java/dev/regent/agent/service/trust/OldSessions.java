@@ -1,6 +1,7 @@
 package dev.regent.agent.service.trust;
 
 import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.postgres.server.ServerSecrets;
 import dev.regent.agent.service.ServiceContext;
 import dev.regent.agent.service.trust.secrets.RotationFile;
@@ -76,10 +77,13 @@ final class OldSessions {
   }
 
   private boolean end(ServiceContext one) throws JobFailed {
-    if (one.report().filter(report -> report.postgres().status().answers()).isEmpty()) {
+    ServerContext context = one.engine().orElseThrow().server();
+    // A standby that accepts no connections yet has no sessions, and is checked when it does (A4).
+    if (one.report().filter(report -> report.postgres().status().answers()).isEmpty()
+        || context.isStarting()) {
       return false;
     }
-    var server = new ServerSecrets(one.engine().orElseThrow().server());
+    var server = new ServerSecrets(context);
     if (!alteredAt.containsKey(one.database())) {
       server.timeIfAltered().ifPresent(time -> alteredAt.put(one.database(), time));
     }

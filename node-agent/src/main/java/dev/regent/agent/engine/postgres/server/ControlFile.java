@@ -60,7 +60,8 @@ public record ControlFile(
   /**
    * Callers that may overlap use different names, because the output goes to a file of that name.
    */
-  static ControlFile readBeside(ServerContext server, String name) throws JobFailed, IOException {
+  public static ControlFile readBeside(ServerContext server, String name)
+      throws JobFailed, IOException {
     List<String> command = command(server, server.layout().data());
     return parse(server.helpers().runBeside(Tool.other(name), command, "", LIMIT));
   }
@@ -88,6 +89,23 @@ public record ControlFile(
   /** Returns the position at which recovery begins, unless there is a backup_label. */
   public Lsn redo() {
     return position("Latest checkpoint's REDO location");
+  }
+
+  public boolean hasChecksums() throws JobFailed {
+    return !field(fields, "Data page checksum version").equals("0");
+  }
+
+  public int pageBytes() throws JobFailed {
+    return Integer.parseInt(field(fields, "Database block size"));
+  }
+
+  public long pagesPerFile() throws JobFailed {
+    return Long.parseLong(field(fields, "Blocks per segment of large relation"));
+  }
+
+  /** Returns the counter for the LSNs of unlogged indexes, as of the last clean shutdown. */
+  public Lsn unloggedLsn() {
+    return position("Fake LSN counter for unlogged rels");
   }
 
   /** Returns the position that replay must reach before the server is consistent. */

@@ -3,6 +3,7 @@ package dev.regent.agent.service.health.pages;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.job.Waits;
 import dev.regent.agent.engine.postgres.layout.RelationDirectories;
+import dev.regent.agent.engine.postgres.server.ControlFile;
 import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.postgres.sql.SqlSession;
 import dev.regent.agent.engine.postgres.standby.Checkpoints;
@@ -41,6 +42,7 @@ final class PageScan {
   private static final int MOST_SUSPECTS = 10_000;
   private static final int MOST_DAMAGED_FILES = 100;
   private static final int READINGS = 3;
+  private static final Duration UNTIL_OPEN = Duration.ofSeconds(1);
   private static final Duration BETWEEN_READINGS = Duration.ofMillis(50);
 
   private final ServerContext server;
@@ -59,16 +61,17 @@ final class PageScan {
 
   private record Page(Path file, long block) {}
 
-  PageScan(ServerContext server, Throttle throttle) throws JobFailed {
+  PageScan(ServerContext server, Throttle throttle) throws JobFailed, IOException {
     this.server = server;
     this.throttle = throttle;
-    try (SqlSession session = server.sessions().fresh()) {
-      List<String> row =
-          session.row("SELECT database_block_size, blocks_per_segment FROM pg_control_init()");
-      this.pageBytes = Integer.parseInt(row.get(0));
-      this.pagesPerFile = Long.parseLong(row.get(1));
-    }
+    ControlFile control = control(server);
+    this.pageBytes = control.pageBytes();
+    this.pagesPerFile = control.pagesPerFile();
     this.checksum = new PageChecksum(pageBytes);
+  }
+
+  static ControlFile control(ServerContext server) throws JobFailed, IOException {
+    return ControlFile.readBeside(server, "pg_controldata-scan");
   }
 
   /**
@@ -149,6 +152,10 @@ final class PageScan {
   private void confirm() throws JobFailed, IOException {
     reread();
     if (!suspects.isEmpty()) {
+      // A checkpoint needs SQL, which a standby may not accept until a long transaction ends (A4).
+      while (server.isStarting()) {
+        Waits.pause(UNTIL_OPEN);
+      }
       new Checkpoints(server).force();
       for (int reading = 0; reading < READINGS; reading++) {
         Waits.pause(BETWEEN_READINGS);

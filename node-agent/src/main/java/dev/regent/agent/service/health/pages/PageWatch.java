@@ -120,6 +120,26 @@ public final class PageWatch {
     }
   }
 
+  /** Starts a requested scan on a standby that accepts no connections yet (A4). */
+  public synchronized void scanIfRequested() {
+    if (requested.isPresent()) {
+      scanning.startUnlessRunning(this::scanWithoutFacts);
+    }
+  }
+
+  private void scanWithoutFacts() throws IOException {
+    try {
+      observe(new Facts(PageScan.control(server).hasChecksums(), Instant.EPOCH, rate()));
+    } catch (JobFailed unreadable) {
+      throw new IOException(unreadable.getMessage(), unreadable);
+    }
+    if (facts.filter(Facts::checksums).isPresent()) {
+      scan();
+    } else {
+      requested = Optional.empty();
+    }
+  }
+
   private int rate() {
     return facts.map(Facts::megabytesPerSecond).orElse(0);
   }
