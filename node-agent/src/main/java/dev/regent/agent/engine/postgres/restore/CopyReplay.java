@@ -41,7 +41,10 @@ record CopyReplay(ServerContext server, CopyServer process) {
       process.start(Optional.of(target), timeline);
       await(() -> look().filter(Look::isPaused).isPresent());
       if (!process.needsHigherSettings()) {
-        return process.isRunning() ? look() : ended(timeline);
+        Optional<Look> reached = process.isRunning() ? look() : ended(timeline);
+        if (reached.isPresent() || process.isRunning() || !process.provideForkedSegments()) {
+          return reached;
+        }
       }
       process.stop();
     }

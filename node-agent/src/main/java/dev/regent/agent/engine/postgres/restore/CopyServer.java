@@ -37,6 +37,7 @@ final class CopyServer {
   private Optional<PlainSql> sql = Optional.empty();
   private Map<String, String> minimums = Map.of();
   private Map<String, String> recovery = Map.of();
+  private TimelineId followed = TimelineId.NONE;
   private Optional<String> identMaps = Optional.empty();
 
   /**
@@ -62,6 +63,7 @@ final class CopyServer {
 
   /** Chooses the WAL that the next start replays. */
   void aimAt(Optional<StopPoint> target, TimelineId timeline) throws IOException {
+    followed = timeline;
     recovery = new LinkedHashMap<>();
     recovery.put("restore_command", target.isPresent() ? restoreCommand : "exit 1");
     recovery.put("recovery_target_timeline", timeline.toString());
@@ -79,8 +81,7 @@ final class CopyServer {
    */
   void endRecovery(Lsn expected) throws JobFailed, IOException {
     stop();
-    launch(Isolation.PROMOTION, false);
-    if (!process.awaitReady()) {
+    if (!promotes() && !(provideForkedSegments() && promotes())) {
       throw RestoredCopy.failed(
           "the copy's promotion failed: %s; see %s".formatted(lastErrors(), log()));
     }
@@ -90,6 +91,16 @@ final class CopyServer {
           "the copy's recovery ended at %s instead of %s; see %s"
               .formatted(ended, expected, log()));
     }
+  }
+
+  private boolean promotes() throws JobFailed, IOException {
+    launch(Isolation.PROMOTION, false);
+    return process.awaitReady();
+  }
+
+  /** Returns whether the server may have exited for lack of files that it now has. */
+  boolean provideForkedSegments() throws JobFailed, IOException {
+    return new ForkedSegments(server).provide(followed);
   }
 
   Lsn replayed() throws IOException {
