@@ -47,6 +47,7 @@ void regent_init_outside_commits(void);
 void regent_init_refusals(void);
 void regent_init_release(void);
 void regent_init_stop_writes(void);
+void regent_init_unlogged_lsn(void);
 void regent_keep_read_only(void);
 
 bool regent_enabled = true;
@@ -186,4 +187,5 @@ void _PG_init(void) {
   regent_init_refusals();
   regent_init_release();
   regent_init_stop_writes();
+  regent_init_unlogged_lsn();
 }

@@ -5,6 +5,7 @@ import dev.regent.agent.engine.postgres.archive.BacklogArchiver;
 import dev.regent.agent.engine.postgres.commits.SubscriptionGaps;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.job.Waits;
+import dev.regent.agent.engine.postgres.recovery.UnloggedTables;
 import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.postgres.standby.Cascading;
 import dev.regent.agent.engine.postgres.standby.Rejoin;
@@ -56,7 +57,10 @@ final class FollowJob {
     rejoin.server().peers().follow(job.upstream().node());
     UnfinishedFetch.cleanUp(rejoin.server());
     backlog.follow(job.upstream().endpoint());
+    UnloggedTables unlogged = new UnloggedTables(rejoin.server());
+    unlogged.interruptPromotion();
     rejoin.follow(job, stalls);
+    unlogged.discard();
     subscriptions.following();
     cascading.followed(job);
     lastSuccess = Optional.of(job);

@@ -70,6 +70,11 @@ public abstract sealed class FileEntries extends FileReads permits PostgresFiles
     rename(draft, path);
   }
 
+  /** Gives a file a second name in its directory, and does not sync that directory. */
+  public void hardLinkUnsynced(Path file, String name) throws IOException {
+    asUser(file, at -> Files.createLink(at.resolveSibling(name), at));
+  }
+
   /** Renames an entry within its directory, atomically. */
   public void rename(Path from, Path to) throws IOException {
     renameUnsynced(from, to);

@@ -95,9 +95,6 @@ record TakeoverCheck(
                       facts.setting("synchronous_standby_names").isEmpty()
                           ? ""
                           : ", in place of " + facts.setting("synchronous_standby_names"))));
-      changes.add(
-          Finding.changes(
-              "every restart of the primary will empty unlogged tables, as a crash does"));
     }
     changes.add(
         Finding.changes(

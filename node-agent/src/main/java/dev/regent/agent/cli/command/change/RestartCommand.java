@@ -53,8 +53,8 @@ public final class RestartCommand extends DatabaseCommand {
                 "restart",
                 """
                 Restart the standbys one at a time, switch over, and then restart the old primary.
-                Writes stop only during the switchover. No data is lost, except that unlogged
-                tables are emptied. If the command is interrupted, run it again.
+                Writes stop only during the switchover. No data is lost, except that it empties
+                unlogged tables. If the command is interrupted, run it again.
                 A primary on which new sessions fail is restarted first, without a switchover.
                 To lower max_connections or a similar limit, the primary restarts in place too.
                 """,
@@ -119,7 +119,7 @@ public final class RestartCommand extends DatabaseCommand {
       return isDryRun
           ? outcome.end(
               OutcomeReporter.End.POSSIBLE,
-              "dry run, nothing was changed; the command would " + plan.text(status))
+              "dry run, nothing was changed; the command would " + plan.text())
           : next(plan);
     }
 

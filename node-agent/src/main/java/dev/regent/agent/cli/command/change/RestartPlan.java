@@ -156,12 +156,12 @@ record RestartPlan(List<Step> steps, boolean isRolling) {
   }
 
   /**
-   * Describes the steps. If they include the primary, the text warns that unlogged tables are
-   * emptied, because the primary then comes back through recovery or is replaced by a standby.
+   * Describes the steps. If they include a switchover, the text warns that it empties unlogged
+   * tables.
    */
-  String text(JsonObject status) {
+  String text() {
     return steps.stream().map(Step::text).collect(Collectors.joining(", then "))
-        + (steps.stream().anyMatch(step -> step.node().equals(status.shown("primary")))
+        + (steps.stream().anyMatch(Step::isSwitchover)
             ? ", which empties any unlogged tables"
             : "");
   }

@@ -7,6 +7,7 @@ import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.job.Waits;
 import dev.regent.agent.engine.postgres.recovery.Replay;
 import dev.regent.agent.engine.postgres.recovery.SyncControl;
+import dev.regent.agent.engine.postgres.recovery.UnloggedTables;
 import dev.regent.agent.engine.postgres.server.ConfigFiles;
 import dev.regent.agent.engine.postgres.server.DataDirectory;
 import dev.regent.agent.engine.postgres.server.ManualPromotion;
@@ -51,6 +52,7 @@ public record PromotionJob(ServerContext server, DataDirectory directory, SyncCo
       new Waits.Pace(Duration.ofMillis(3), Duration.ofSeconds(30));
 
   public JobResult run(Job.Promote job) throws JobFailed, IOException {
+    UnloggedTables unlogged = new UnloggedTables(server);
     if (server.isInRecovery()) {
       UnfinishedFetch.cleanUp(server);
       prepare(job);
@@ -66,6 +68,7 @@ public record PromotionJob(ServerContext server, DataDirectory directory, SyncCo
       } else if (job.ownTimeline().equals(Optional.of(current))) {
         TimelineList.CONTINUED.add(server.layout(), Set.of(job.timeline()));
       }
+      unlogged.beginPromotion();
       reserved.reserve(current, job.timeline());
       try {
         promote(job);
@@ -76,6 +79,7 @@ public record PromotionJob(ServerContext server, DataDirectory directory, SyncCo
       reserved.keep();
     }
     directory.restoreStandbySignal();
+    unlogged.discard();
     if (!server.config().isOpen()) {
       server.endClients();
     }

@@ -133,6 +133,7 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     server.config().markLoaded();
     server.warnings().set(WarningCode.PENDING_RESTART, Optional.empty());
     new LogicalAnchor(server).removeUnlessPossible();
+    new UnloggedTables(server).keep();
     Map<String, String> overrides = new LinkedHashMap<>(new RecoveryMinimums(server).raised());
     overrides.putAll(library.prepare(major));
     overrides.putAll(new VolatileDirectories(server).create());
