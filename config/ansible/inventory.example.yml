@@ -6,7 +6,7 @@ regent_cluster:
     regent_repository_key: "{{ inventory_dir }}/regent.asc"
     regent_database: orders
     regent_vip: 10.0.0.100/24
-    # Needs PgBouncer 1.24.1 or later in the data nodes' repositories, as in Debian 13.
+    # Needs PgBouncer 1.26.2 or later in the data nodes' repositories.
     # regent_pooler_address: 10.0.0.101/24
   # To keep each commit in two racks or data centers, give every host a regent_zone, such as east.
   children:

@@ -11,6 +11,8 @@ regent_database: ""
 regent_vip: none
 # The pooler's virtual IP address with its prefix length. If it is empty, the pooler is left as it is.
 regent_pooler_address: ""
+# Whether to run a PgBouncer that lacks security fixes.
+regent_pooler_accept_outdated: false
 regent_node_name: "{{ inventory_hostname_short }}"
 # The address at which the other nodes reach this one. A machine with one address needs none.
 regent_address: ""

@@ -11,7 +11,9 @@
 
 - name: Give the pooler its address
   ansible.builtin.command:
-    argv: [regent, pooler, enable, --address, "{{ regent_pooler_address }}", --port, "{{ regent_pooler.port | default(6432) }}"]
+    argv: >-
+      {{ ['regent', 'pooler', 'enable', '--address', regent_pooler_address, '--port', regent_pooler.port | default(6432) | string]
+         + (['--accept-outdated'] if regent_pooler_accept_outdated | bool else []) }}
   vars:
     regent_pooler: "{{ (regent_status_command.stdout | from_json).pooler | default({}, true) }}"
   changed_when: true

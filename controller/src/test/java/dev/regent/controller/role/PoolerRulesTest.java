@@ -59,7 +59,7 @@ class PoolerRulesTest {
     var plain = Optional.of(new PoolerPlan(6432, Optional.empty()));
 
     assertThat(new Command.SetPooler(plain, "ann").format()).isEqualTo(Format.POOLER);
-    assertThat(new Command.SetPooler(plain, Optional.of(true), "ann").format())
+    assertThat(new Command.SetPooler(plain, Optional.of(true), "ann", Optional.empty()).format())
         .isEqualTo(Format.POOLER_ADDRESS);
     assertThat(new Command.SetPooler(Optional.of(plan("10.0.0.101/24")), "ann").format())
         .isEqualTo(Format.POOLER_ADDRESS);

@@ -2,6 +2,7 @@ package dev.regent.agent.daemon;
 
 import dev.regent.agent.engine.postgres.PostgresEngine;
 import dev.regent.agent.engine.postgres.settings.SignedSettings;
+import dev.regent.agent.service.pooler.PgBouncerFixes;
 import dev.regent.agent.service.pooler.PoolerService;
 import dev.regent.agent.service.pooler.address.PoolerAddress;
 import dev.regent.agent.service.trust.MemberCommands;
@@ -49,9 +50,9 @@ final class CommandGateway {
           () -> members.orElseThrow().give(command, one -> context.send(one, timeout).join()),
           BLOCKING);
     }
-    Optional<PoolerPlan> plan = planIn(command);
-    if (plan.isPresent()) {
-      return CompletableFuture.supplyAsync(() -> poolerObstacle(plan.get()), BLOCKING)
+    Optional<Command.SetPooler> enabling = enablingIn(command);
+    if (enabling.isPresent()) {
+      return CompletableFuture.supplyAsync(() -> poolerObstacle(enabling.get()), BLOCKING)
           .thenCompose(obstacle ->
               obstacle.isPresent()
                   ? CompletableFuture.completedFuture(
@@ -87,11 +88,11 @@ final class CommandGateway {
     return context.orders().signed(command);
   }
 
-  private static Optional<PoolerPlan> planIn(Command command) {
+  private static Optional<Command.SetPooler> enablingIn(Command command) {
     return switch (command) {
-      case Command.Once(var wanted, var _) -> planIn(wanted);
-      case Command.Try(var wanted) -> planIn(wanted);
-      case Command.SetPooler set -> set.plan();
+      case Command.Once(var wanted, var _) -> enablingIn(wanted);
+      case Command.Try(var wanted) -> enablingIn(wanted);
+      case Command.SetPooler set -> set.plan().map(_ -> set);
       case Command _ -> Optional.empty();
     };
   }
@@ -101,7 +102,8 @@ final class CommandGateway {
    * here, because the leader knows neither the ports of other database clusters nor this machine's
    * binaries and network.
    */
-  private Optional<String> poolerObstacle(PoolerPlan plan) {
+  private Optional<String> poolerObstacle(Command.SetPooler command) {
+    PoolerPlan plan = command.plan().orElseThrow();
     Optional<PoolerPlan> current = context.accepted().flatMap(DatabaseState::pooler);
     Optional<PoolerPlan> first = Optional.of(plan).filter(_ -> current.isEmpty());
     Optional<String> address =
@@ -112,9 +114,13 @@ final class CommandGateway {
         .or(() ->
             first
                 .flatMap(_ -> context.service(PoolerService.class))
-                .flatMap(pooler -> pooler.obstacle(plan))
+                .flatMap(pooler -> pooler.obstacle(plan).or(() -> outdated(command)))
                 .or(() -> address.flatMap(this::addressObstacle))
                 .map(why -> context.self() + ": " + why));
+  }
+
+  private static Optional<String> outdated(Command.SetPooler command) {
+    return command.acceptsOutdated().isPresent() ? Optional.empty() : PgBouncerFixes.refusal();
   }
 
   private Optional<String> addressObstacle(String address) {

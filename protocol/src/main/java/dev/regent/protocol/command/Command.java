@@ -135,12 +135,16 @@ public sealed interface Command {
   /**
    * Enables the managed pooler with the settings in {@code plan}, or disables it if {@code plan} is
    * empty. A plan without a virtual IP address keeps the current address, unless {@code
-   * removesAddress} is true.
+   * removesAddress} is true. With {@code acceptsOutdated}, PgBouncer may lack security fixes.
    */
-  record SetPooler(Optional<PoolerPlan> plan, Optional<Boolean> removesAddress, String by)
+  record SetPooler(
+      Optional<PoolerPlan> plan,
+      Optional<Boolean> removesAddress,
+      String by,
+      Optional<Boolean> acceptsOutdated)
       implements ServiceCommand {
     public SetPooler(Optional<PoolerPlan> plan, String by) {
-      this(plan, Optional.empty(), by);
+      this(plan, Optional.empty(), by, Optional.empty());
     }
   }
 

@@ -58,6 +58,7 @@ public enum WarningCode {
   POOLER("pooler"),
   POOLER_ADDRESS("pooler-address"),
   POOLER_CONNECTIONS("pooler-connections"),
+  POOLER_OUTDATED("pooler-outdated"),
   POOLER_RULES("pooler-rules"),
   POSTGRES_DATABASE("postgres-database"),
   POSTGRES_TLS("postgres-tls"),

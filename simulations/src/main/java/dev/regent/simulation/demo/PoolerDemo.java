@@ -37,7 +37,8 @@ record PoolerDemo(LocalCluster cluster, Screen screen) {
     Path rules = plan.root().resolve("rules");
     Files.writeString(rules, "local all all peer\nhost all app 127.0.0.0/8 scram-sha-256\n");
     regent("hba", "set", rules.toString());
-    regent("pooler", "enable");
+    // The demo listens only on loopback addresses.
+    regent("pooler", "enable", "--accept-outdated");
     screen.print(guide(plan));
     ShutdownHook.awaitSignal();
     return ExitCodes.OK;

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("pooler-address")
 @ExtendWith(ArchivedClasses.class)
 class PoolerAddressTest extends OrderedSteps {
-  private static final String ENABLE = "regent pooler enable --address ";
+  private static final String ENABLE = "regent pooler enable --accept-outdated --address ";
 
   private Site site;
   private CheckoutHosts hosts;

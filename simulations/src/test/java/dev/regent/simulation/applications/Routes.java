@@ -49,7 +49,10 @@ final class Routes {
 
   void setUp(List<Stack> stacks) throws IOException {
     String address = " --address " + site.subnet().withPrefix(site.poolerAddress());
-    hosts.run(A, "regent pooler enable" + (routes.contains(Route.POOLER_ADDRESS) ? address : ""));
+    hosts.run(
+        A,
+        "regent pooler enable --accept-outdated"
+            + (routes.contains(Route.POOLER_ADDRESS) ? address : ""));
     if (routes.contains(Route.BALANCER)) {
       startHaproxy(ROUTER, balancer());
     }

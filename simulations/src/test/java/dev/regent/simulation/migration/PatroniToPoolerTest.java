@@ -84,9 +84,10 @@ class PatroniToPoolerTest extends Deployment {
         A,
         "cat >rules; regent hba set rules",
         "local all all trust\nhost all app 192.0.2.0/24 scram-sha-256\n");
-    assertThat(hosts.attempt(A, "regent pooler enable").output()).contains("run regent switchover");
+    assertThat(hosts.attempt(A, "regent pooler enable --accept-outdated").output())
+        .contains("run regent switchover");
     hosts.run(A, "regent switchover --target b");
-    hosts.await(A, "regent pooler enable");
+    hosts.await(A, "regent pooler enable --accept-outdated");
 
     writeRow(THROUGH_POOLERS);
     writeRow(THROUGH_HAPROXY);

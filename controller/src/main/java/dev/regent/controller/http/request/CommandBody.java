@@ -187,7 +187,11 @@ public final class CommandBody {
     Optional<Boolean> removes = address.filter("none"::equals).map(_ -> true);
     var plan =
         new PoolerPlan(port, fields.number("poolSize"), address.filter(_ -> removes.isEmpty()));
-    return new Command.SetPooler(Optional.of(plan), removes, fields.by());
+    return new Command.SetPooler(
+        Optional.of(plan),
+        removes,
+        fields.by(),
+        Optional.of(fields.flag("acceptOutdated")).filter(is -> is));
   }
 
   private static Command enableWitnessWal(BodyFields fields) {
@@ -198,7 +202,7 @@ public final class CommandBody {
             fields
                 .number("maxMegabytes")
                 .map(megabytes -> (long) megabytes << 20)
-                .orElse(WitnessPlan.DEFAULT_BYTES));
+                .orElse(WitnessPlan.LARGEST_BYTES));
     return new Command.SetWitnessWal(Optional.of(plan), fields.by());
   }
 

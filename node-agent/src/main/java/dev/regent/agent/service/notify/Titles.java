@@ -88,6 +88,7 @@ final class Titles {
           entry("pooler", "The pooler on %s is not serving"),
           entry("pooler-address", "Node %s has trouble with the pooler's address"),
           entry("pooler-connections", "The pooler on %s is short of connections"),
+          entry("pooler-outdated", "The pooler on %s lacks security fixes"),
           entry("pooler-rules", "The pooler on %s cannot enforce a pg_hba.conf rule"),
           entry("postgres-database", "The database postgres on %s is unusable"),
           entry("postgres-tls", "PostgreSQL on %s has TLS turned off"),

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -19,10 +18,10 @@ import java.util.stream.Stream;
 public final class PgBouncerProgram {
   private static final Pattern VERSION =
       Pattern.compile("PgBouncer (\\d{1,4}\\.\\d{1,4}\\.\\d{1,4})");
-  private static final int[] OLDEST = {1, 24, 1};
+  private static final String OLDEST = "1.24.1";
   private static final String WHERE =
-      "install PgBouncer 1.24.1 or later, which Debian 13 and the repositories at"
-          + " apt.postgresql.org and yum.postgresql.org have";
+      "install PgBouncer 1.26.2 or later, for example from apt.postgresql.org or"
+          + " yum.postgresql.org";
 
   private PgBouncerProgram() {}
 
@@ -45,12 +44,17 @@ public final class PgBouncerProgram {
   }
 
   /** Returns the output of {@code pgbouncer --version}, which is empty if it cannot be run. */
-  public static String version() {
+  static String version() {
+    return output(path(), "--version");
+  }
+
+  /** Runs a program without privileges. Its output is empty if it fails. */
+  static String output(String... words) {
     List<String> command = new ArrayList<>();
     if (Account.isRoot()) {
       command.addAll(Account.UNPRIVILEGED.detachedPrefix());
     }
-    command.addAll(List.of(path(), "--version"));
+    command.addAll(List.of(words));
     try {
       return Commands.output(command, PgBouncerSupervisor.LIMIT);
     } catch (IOException missing) {
@@ -60,17 +64,46 @@ public final class PgBouncerProgram {
 
   /** Returns why a PgBouncer that prints this version cannot be used. */
   static Optional<String> unsuitable(String output) {
-    Matcher found = VERSION.matcher(output);
-    if (!found.find()) {
+    Optional<String> release = release(output);
+    if (release.isEmpty()) {
       return Optional.of("PgBouncer is not installed, or cannot be run; " + WHERE);
     }
-    int[] version =
-        Stream.of(found.group(1).split("\\.", -1)).mapToInt(Integer::parseInt).toArray();
-    return Arrays.compare(version, OLDEST) >= 0
-        ? Optional.empty()
-        : Optional.of(
+    return release
+        .filter(found -> isOlder(found, OLDEST))
+        .map(found ->
             "PgBouncer %s is too old, because it disconnects clients when it reloads; %s"
-                .formatted(found.group(1), WHERE));
+                .formatted(found, WHERE));
+  }
+
+  /**
+   * Returns the settings that PgBouncer restores for each client, if PostgreSQL reports them. The
+   * version is read only once, because a running PgBouncer is not replaced by an upgrade either.
+   */
+  static String trackedSettings() {
+    return Tracked.NAMES;
+  }
+
+  private static final class Tracked {
+    static final String NAMES =
+        "application_name,client_encoding,DateStyle,IntervalStyle,standard_conforming_strings,"
+            + "TimeZone"
+            + release(version())
+                .filter(release -> !isOlder(release, "1.26.0"))
+                .map(_ -> ",default_transaction_read_only,scram_iterations,search_path")
+                .orElse("");
+  }
+
+  /** Returns the version number in the output of {@code pgbouncer --version}. */
+  static Optional<String> release(String output) {
+    return VERSION.matcher(output).results().findFirst().map(found -> found.group(1));
+  }
+
+  static boolean isOlder(String release, String other) {
+    return Arrays.compare(numbers(release), numbers(other)) < 0;
+  }
+
+  private static int[] numbers(String release) {
+    return Stream.of(release.split("\\.", -1)).mapToInt(Integer::parseInt).toArray();
   }
 
   /**

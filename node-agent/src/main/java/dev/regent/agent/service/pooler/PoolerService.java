@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class PoolerService implements Service {
   private static final Logger LOG = LoggerFactory.getLogger(PoolerService.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final int STEPS_PER_CHECK_OF_FIXES = 300;
 
   /**
    * How long a stopping pooler keeps serving its clients. A load balancer needs two failed checks,
@@ -49,6 +50,7 @@ public final class PoolerService implements Service {
   private volatile boolean enabled;
   private volatile boolean stopped;
   private volatile boolean hasRun;
+  private long steps;
   private volatile Optional<MonotonicTime> stoppingSince = Optional.empty();
 
   public PoolerService(ServiceContext context, PostgresEngine engine) {
@@ -182,14 +184,23 @@ public final class PoolerService implements Service {
       if (plan.isPresent()) {
         enabled = true;
         server.warnings().set(WarningCode.POOLER, setup.run(plan.get()));
+        checkFixes();
       } else if (enabled) {
         setup.withdraw(publisher);
         enabled = false;
+        steps = 0;
+        server.warnings().set(WarningCode.POOLER_OUTDATED, Optional.empty());
       }
     } catch (IOException failed) {
       server.warnings().set(WarningCode.POOLER, Optional.of("the pooler: " + failed.getMessage()));
     }
     hasRun = true;
+  }
+
+  private void checkFixes() {
+    if (steps++ % STEPS_PER_CHECK_OF_FIXES == 0) {
+      server.warnings().set(WarningCode.POOLER_OUTDATED, PgBouncerFixes.missing());
+    }
   }
 
   /** Returns what would keep a pooler that is not enabled yet from serving. It changes nothing. */

@@ -5,7 +5,7 @@ import dev.regent.agent.engine.postgres.layout.DataLocation;
 import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.linux.files.Account;
 import dev.regent.agent.linux.process.KernelRelease;
-import dev.regent.agent.service.pooler.PgBouncerProgram;
+import dev.regent.agent.service.pooler.PgBouncerFixes;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.local.LocalPostgres;
@@ -44,7 +44,7 @@ public final class Doctor {
         CompletableFuture.supplyAsync(() -> OtherNodes.ask(settings), Thread::startVirtualThread);
     var distance =
         CompletableFuture.supplyAsync(() -> DistanceCheck.of(settings), Thread::startVirtualThread);
-    PgBouncerChecks.release(PgBouncerProgram.version()).ifPresent(findings::add);
+    PgBouncerFixes.missing().ifPresent(text -> findings.add(Diagnosis.look("pgbouncer", text)));
     HostSecurityChecks.selinux(root).ifPresent(findings::add);
     HostSecurityChecks.firewalld(PortChecks.needed(settings)).ifPresent(findings::add);
     findings.addAll(PortChecks.others(settings));

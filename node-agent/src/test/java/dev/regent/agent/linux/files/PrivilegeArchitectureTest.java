@@ -90,6 +90,8 @@ class PrivilegeArchitectureTest {
           "MachineChecks",
           "RedHatCluster",
           "Unit",
+          // It reads the changelog of an installed package:
+          "PgBouncerFixes",
           // They check that a path exists, and open nothing:
           "PgBouncerProgram",
           "Container",

@@ -10,8 +10,7 @@ import org.junit.jupiter.api.Test;
 class PoolerRequirementsTest {
   @Test
   void pgBouncerMustBeInstalledAndRecent() {
-    assertThat(PgBouncerProgram.unsuitable("").orElseThrow())
-        .contains("not installed", "Debian 13");
+    assertThat(PgBouncerProgram.unsuitable("").orElseThrow()).contains("not installed", "1.26.2");
     assertThat(
             PgBouncerProgram.unsuitable("PgBouncer 1.18.0\nlibevent 2.1.12-stable").orElseThrow())
         .contains("1.18.0 is too old", "apt.postgresql.org");

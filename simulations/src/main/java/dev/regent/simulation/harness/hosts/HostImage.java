@@ -1,11 +1,14 @@
 package dev.regent.simulation.harness.hosts;
 
+import dev.regent.agent.service.pooler.PgBouncerFixes;
 import dev.regent.simulation.harness.cluster.ClusterFiles;
 import dev.regent.simulation.harness.os.CannotStart;
 import dev.regent.simulation.harness.os.Shell;
 import dev.regent.simulation.harness.postgres.PostgresBinaries;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -14,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 
 /**
  * The root file system of the test hosts on which Regent is installed from a package: a minimal
@@ -128,6 +132,18 @@ record HostImage(Path root, PostgresBinaries programs, Path file) {
         "",
         LIMIT);
     Files.move(draft, root);
+  }
+
+  /**
+   * Makes a machine behave as if Debian's PgBouncer had the security fixes that Regent asks for.
+   */
+  static void declarePgBouncerFixed(Path disk) throws IOException {
+    Path changelog =
+        Files.createDirectories(disk.resolve("usr/share/doc/pgbouncer"))
+            .resolve("changelog.Debian.gz");
+    try (OutputStream text = new GZIPOutputStream(Files.newOutputStream(changelog))) {
+      text.write(String.join("\n", PgBouncerFixes.all()).getBytes(StandardCharsets.UTF_8));
+    }
   }
 
   private static PostgresBinaries programs(Path root) throws IOException {

@@ -188,6 +188,7 @@ public final class SystemdHosts implements Launcher {
     Files.writeString(etc.resolve("hosts"), "127.0.0.1 localhost\n127.0.1.1 " + node.name() + "\n");
     Files.writeString(wanted.resolveSibling("link.service"), LINK_UNIT);
     Files.createSymbolicLink(wanted.resolve("link.service"), Path.of("../link.service"));
+    HostImage.declarePgBouncerFixed(home.resolve("disk"));
   }
 
   @Override
@@ -310,7 +311,10 @@ public final class SystemdHosts implements Launcher {
         Files.readAllLines(members).forEach(pid -> Signals.thaw(Long.parseLong(pid)));
       }
     } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
+      // The control group disappears when the machine ends.
+      if (Files.exists(members)) {
+        throw new UncheckedIOException(failed);
+      }
     }
   }
 

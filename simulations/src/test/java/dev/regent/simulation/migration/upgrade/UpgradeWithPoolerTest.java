@@ -38,7 +38,7 @@ class UpgradeWithPoolerTest extends OnlineUpgradeDeployment {
         "cat >rules; regent hba set rules",
         "local all all trust\nhost all app 192.0.2.0/24 scram-sha-256\n");
     hosts.run(A, "regent switchover --target b");
-    hosts.await(A, "regent pooler enable");
+    hosts.await(A, "regent pooler enable --accept-outdated");
     hosts.awaitOutput(A, "regent status", "b is the primary, redundant");
     hosts.write(CLIENT, "load.sql", "INSERT INTO pooled VALUES (0)");
     hosts.start(CLIENT, "load", "pgbench -n -c 4 -R 50 -T 9999 -f load.sql " + LOGIN);

@@ -39,6 +39,8 @@ public final class PoolerCommand extends DatabaseCommand {
           "Keep this virtual IP address, such as 10.0.0.101/24, on a data node whose pooler works."
               + " Use none to remove it. Without this option, the address stays as it is.");
 
+  public static final Option ACCEPT_OUTDATED =
+      Option.flag("--accept-outdated", "Run a PgBouncer that lacks security fixes.");
   private static final Syntax ENABLE =
       new Syntax(
               "pooler enable",
@@ -46,11 +48,16 @@ public final class PoolerCommand extends DatabaseCommand {
               Run PgBouncer on every data node. Its ports always lead to the right server: 6432
               (transaction pooling, primary), 6433 (session pooling, primary) and 6434
               (transaction pooling, a standby). During a switchover, statements wait instead of
-              failing. Each data node needs PgBouncer 1.24.1 or later. Run the command again
+              failing. Each data node needs PgBouncer 1.26.2 or later. Run the command again
               to change the pool size or the address.
               """,
               CommonOptions.with(
-                  ADDRESS, PORT, POOL_SIZE, ChangeDefinition.NO_WAIT, ChangeDefinition.DRY_RUN))
+                  ADDRESS,
+                  PORT,
+                  POOL_SIZE,
+                  ACCEPT_OUTDATED,
+                  ChangeDefinition.NO_WAIT,
+                  ChangeDefinition.DRY_RUN))
           .withExamples("regent pooler enable --address 10.0.0.101/24", "regent pooler enable");
 
   private static final Syntax DISABLE =
@@ -127,6 +134,9 @@ public final class PoolerCommand extends DatabaseCommand {
         .value(POOL_SIZE.name())
         .ifPresent(size -> body.number("poolSize", Long.parseLong(size)));
     arguments.value(ADDRESS.name()).ifPresent(address -> body.text("address", address));
+    if (arguments.has(ACCEPT_OUTDATED.name())) {
+      body.flag("acceptOutdated", true);
+    }
     return body.end();
   }
 

@@ -7,6 +7,7 @@ import dev.regent.agent.cli.command.change.PoolerCommand;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.linux.address.Subnets;
+import dev.regent.agent.service.pooler.PgBouncerFixes;
 import dev.regent.agent.service.pooler.PgBouncerProgram;
 import dev.regent.config.settings.VipSettings;
 import dev.regent.controller.role.command.PoolerRules;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,7 +23,7 @@ import java.util.Optional;
  * Enables the pooler of a new cluster at the end of {@code regent setup}, if the operator asked for
  * it.
  */
-record FirstPooler(boolean isWanted, Optional<String> address) {
+record FirstPooler(boolean isWanted, Optional<String> address, boolean acceptsOutdated) {
   static final Option FLAG =
       Option.flag("--pooler", "Also run regent pooler enable. Used on the first machine only.");
   static final Option ADDRESS =
@@ -42,27 +44,36 @@ record FirstPooler(boolean isWanted, Optional<String> address) {
   static FirstPooler of(
       Arguments arguments, Optional<String> vip, Optional<Prompt> prompt, Terminal terminal)
       throws Prompt.Missing {
+    boolean acceptsOutdated = arguments.has(PoolerCommand.ACCEPT_OUTDATED.name());
     Optional<String> address =
         arguments
             .value(ADDRESS.name())
-            .or(() -> prompt.flatMap(person -> ask(person, terminal)))
+            .or(() ->
+                prompt.filter(_ -> isUsable(acceptsOutdated)).flatMap(one -> ask(one, terminal)))
             .filter(given -> !given.equals(NONE));
     Optional<String> problem =
         address.flatMap(given -> PoolerRules.malformed(given).or(() -> obstacle(given, vip)));
+    boolean isWanted = address.isPresent() || arguments.has(FLAG.name());
+    if (problem.isEmpty() && isWanted && !acceptsOutdated) {
+      problem = PgBouncerFixes.refusal();
+    }
     if (problem.isPresent()) {
       throw new Prompt.Missing(problem.get());
     }
-    return new FirstPooler(address.isPresent() || arguments.has(FLAG.name()), address);
+    return new FirstPooler(isWanted, address, acceptsOutdated);
+  }
+
+  private static boolean isUsable(boolean acceptsOutdated) {
+    return PgBouncerProgram.problem().isEmpty()
+        && (acceptsOutdated || PgBouncerFixes.missing().isEmpty());
   }
 
   /**
-   * Asks for the pooler's address, if PgBouncer is usable on this machine. A missing answer means
-   * no address, because scripts that supply the other answers may not expect this question.
+   * Asks for the pooler's address. A missing answer means no address, because scripts that supply
+   * the other answers may not expect this question.
    */
   private static Optional<String> ask(Prompt prompt, Terminal terminal) {
-    if (PgBouncerProgram.problem().isPresent()) {
-      return Optional.empty();
-    }
+
     try {
       return Optional.of(
           prompt.ask(
@@ -111,11 +122,12 @@ record FirstPooler(boolean isWanted, Optional<String> address) {
    */
   int enable(boolean daemonRuns, Path configuration, Terminal terminal) {
     if (isWanted && daemonRuns) {
-      String config = "--config=" + configuration;
-      return PoolerCommand.enable()
-          .run(
-              address.map(text -> List.of(config, "--address=" + text)).orElse(List.of(config)),
-              terminal);
+      List<String> words = new ArrayList<>(List.of("--config=" + configuration));
+      address.ifPresent(text -> words.add("--address=" + text));
+      if (acceptsOutdated) {
+        words.add(PoolerCommand.ACCEPT_OUTDATED.name());
+      }
+      return PoolerCommand.enable().run(words, terminal);
     }
     terminal
         .out()

@@ -4,6 +4,7 @@ import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.command.ParsedCommand;
 import dev.regent.agent.cli.command.Prompt;
+import dev.regent.agent.cli.command.change.PoolerCommand;
 import dev.regent.agent.cli.command.node.NodeCommand;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.CommonOptions;
@@ -80,6 +81,7 @@ public final class SetupCommand extends ParsedCommand {
                     SetupQuestions.VIP,
                     FirstPooler.FLAG,
                     FirstPooler.ADDRESS,
+                    PoolerCommand.ACCEPT_OUTDATED,
                     FirstStart.WITNESS_WAL,
                     JOIN,
                     JoinTokenPrompt.FILE,

@@ -33,7 +33,10 @@ public record Release(int major, int minor) {
           new Fix(
               "unlogged sequences that are corrupt after a promotion",
               Map.of(15, 19, 16, 15, 17, 11, 18, 6)),
-          new Fix("standbys that accept connections before they are consistent", Map.of(18, 6)));
+          new Fix("standbys that accept connections before they are consistent", Map.of(18, 6)),
+          new Fix(
+              "data that a parallel pg_dump on a standby can corrupt",
+              Map.of(14, 25, 15, 20, 16, 16, 17, 12, 18, 7)));
 
   /** A fault, and the first minor release without it in each major version. */
   private record Fix(String fault, Map<Integer, Integer> since) {}

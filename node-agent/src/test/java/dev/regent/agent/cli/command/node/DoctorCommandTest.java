@@ -116,9 +116,9 @@ class DoctorCommandTest {
 
   @ParameterizedTest
   @CsvSource({
-    "17.4, look, skip the synchronous standby.* 17.11 or later",
-    "18.4, look, lacks the fixes for cascading.* consistent; update it to 18.6",
-    "18.6, ok, /bin$",
+    "17.4, look, skip the synchronous standby.* 17.12 or later",
+    "18.4, look, lacks the fixes for cascading.* corrupt; update it to 18.7",
+    "18.7, ok, /bin$",
     "19rc1, ok, /bin$"
   })
   void aMinorReleaseWithKnownFaultsGetsAWarning(String release, String level, String text)
