@@ -46,9 +46,12 @@ PGDLLEXPORT void _PG_init(void);
 void regent_init_outside_commits(void);
 void regent_init_refusals(void);
 void regent_init_release(void);
+void regent_init_shared_sessions(void);
 void regent_init_stop_writes(void);
 void regent_init_unlogged_lsn(void);
 void regent_keep_read_only(void);
+void regent_refuse_session_state(Node *statement);
+void regent_check_session_settings(void);
 
 bool regent_enabled = true;
 static int version;
@@ -158,12 +161,17 @@ static void on_utility(PlannedStmt *plan, const char *text,
       defer_interrupts();
   }
   bool was_read_only = XactReadOnly;
+  /* A statement that ends the transaction can free its own plan. */
+  bool sets_session =
+      IsA(plan->utilityStmt, VariableSetStmt) && !((VariableSetStmt *)plan->utilityStmt)->is_local;
+  regent_refuse_session_state(plan->utilityStmt);
 #if PG_VERSION_NUM >= 140000
   next_utility(plan, text, read_only_tree, context, parameters, environment, receiver, completion);
 #else
   next_utility(plan, text, context, parameters, environment, receiver, completion);
 #endif
   if (was_read_only) regent_keep_read_only();
+  if (sets_session) regent_check_session_settings();
 }
 
 void _PG_init(void) {
@@ -186,6 +194,7 @@ void _PG_init(void) {
   regent_init_outside_commits();
   regent_init_refusals();
   regent_init_release();
+  regent_init_shared_sessions();
   regent_init_stop_writes();
   regent_init_unlogged_lsn();
 }

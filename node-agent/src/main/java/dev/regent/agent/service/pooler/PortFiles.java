@@ -85,7 +85,7 @@ record PortFiles(
     ; Regent writes this file, and replaces any change.
     ; target: %s
     [databases]
-    * = host=%s port=%d
+    * = host=%s port=%s
     [users]
     %s = pool_size=1
     [pgbouncer]
@@ -99,12 +99,21 @@ record PortFiles(
         .formatted(
             target.node(),
             target.endpoint().host(),
-            target.endpoint().port(),
+            target.endpoint().port() + sharedSession(),
             settings.logins().role(),
             port,
             kind == PoolerPort.SESSION ? "session" : "transaction",
             settings.verifiesServers() ? "verify-full" : "require",
             directory);
+  }
+
+  /** Returns the option that makes the commit library refuse session state (E6). */
+  private String sharedSession() {
+    int sessionPort = kind == PoolerPort.READ ? port - 1 : port + 1;
+    return kind == PoolerPort.SESSION
+        ? ""
+        : " connect_query='SET regent.shared_session = ''%d,%s,'''"
+            .formatted(sessionPort, PgBouncerProgram.trackedSettings());
   }
 
   /** Returns the name of the node that the existing configuration file names as the target. */
