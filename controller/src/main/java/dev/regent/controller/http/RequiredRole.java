@@ -5,6 +5,7 @@ import dev.regent.config.settings.AccessRole;
 import dev.regent.controller.http.patroni.Probe;
 import dev.regent.controller.http.security.NodeAction;
 import dev.regent.controller.http.view.SettingsView;
+import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.command.BackupCommand;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.command.MajorUpgradeCommand;
@@ -80,8 +81,7 @@ final class RequiredRole {
       case Command.Once once -> by(once.command(), scheduled);
       case Command.Schedule later -> by(later.command(), scheduled);
       case Command.Cancel cancel -> toCancel(cancel, scheduled);
-      case Command.Failover failover when failover.acceptDataLoss() -> AccessRole.ADMIN;
-      case Command.Resume resume when resume.acceptDataLoss().isPresent() -> AccessRole.ADMIN;
+      case Command _ when mayLoseCommits(command) -> AccessRole.ADMIN;
       case Command.Switchover _, Command.Failover _, Command.OfDrain _ -> AccessRole.OPERATOR;
       case Command.Pause _,
           Command.Resume _,
@@ -113,6 +113,12 @@ final class RequiredRole {
           Command.SetAccessRules _ ->
           AccessRole.ADMIN;
     };
+  }
+
+  private static boolean mayLoseCommits(Command command) {
+    return (command instanceof Command.Failover failover && failover.acceptDataLoss())
+        || (command instanceof Command.Resume resume && resume.acceptDataLoss().isPresent())
+        || (command instanceof Command.RunTask task && task.kind() == NodeTask.Kind.COPY_IN_PLACE);
   }
 
   private static AccessRole toCancel(Command.Cancel cancel, List<Scheduled> scheduled) {

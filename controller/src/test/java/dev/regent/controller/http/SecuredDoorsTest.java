@@ -197,7 +197,9 @@ class SecuredDoorsTest {
             .toList(),
         Optional.empty(),
         Profile.DEFAULT.roles(),
-        Optional.empty());
+        Optional.empty(),
+        Optional.empty(),
+        false);
   }
 
   private static NodeSettings settings(NodeId node) {
@@ -395,5 +397,7 @@ class SecuredDoorsTest {
     for (String verb : List.of("restart", "reinit", "set-node")) {
       assertThat(nobody().with("o").order(verb, "{\"node\":\"b\"}")).as(verb).isEqualTo(202);
     }
+    assertThat(nobody().with("o").order("reinit", "{\"node\":\"b\",\"inPlace\":true}"))
+        .isEqualTo(403);
   }
 }

@@ -18,8 +18,10 @@ public record ConnectionString(Driver driver, Driver.Form form, Destination to, 
    * The parts of the connection string that the user has chosen.
    *
    * @param rootCertificate the file on the client's machine that holds the cluster's CA certificate
+   * @param hasTls whether the server is known to offer TLS
    */
-  public record Login(String database, Optional<String> user, Optional<String> rootCertificate) {}
+  public record Login(
+      String database, Optional<String> user, Optional<String> rootCertificate, boolean hasTls) {}
 
   /** Says why this string would not work, and what to do instead. */
   public Optional<String> problem() {
@@ -49,6 +51,10 @@ public record ConnectionString(Driver driver, Driver.Form form, Destination to, 
 
   private Map<String, String> settings() {
     Map<String, String> settings = new LinkedHashMap<>(DriverSettings.of(driver, to));
+    if (login.hasTls()) {
+      // For node-postgres, require would mean verify-full.
+      settings.put("sslmode", driver == Driver.NODE_POSTGRES ? "no-verify" : "require");
+    }
     login
         .rootCertificate()
         .ifPresent(file -> {
@@ -109,7 +115,12 @@ public record ConnectionString(Driver driver, Driver.Form form, Destination to, 
     entry.put("PORT", ports());
     entry.put("NAME", login.database());
     login.user().ifPresent(user -> entry.put("USER", user));
-    return "{%s, \"OPTIONS\": {%s}}".formatted(items(entry), items(settings()));
+    // QuerySet.iterator() would otherwise use a cursor that outlives its transaction.
+    String cursors =
+        to.isPooled() && to.purpose() != Purpose.SESSION
+            ? ", \"DISABLE_SERVER_SIDE_CURSORS\": 1"
+            : "";
+    return "{%s%s, \"OPTIONS\": {%s}}".formatted(items(entry), cursors, items(settings()));
   }
 
   private static String items(Map<String, String> values) {

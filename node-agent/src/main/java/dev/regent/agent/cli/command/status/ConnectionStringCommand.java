@@ -136,11 +136,14 @@ public final class ConnectionStringCommand extends DatabaseCommand {
         });
   }
 
+  /** The cluster's client names, and whether its authority issues certificates to the servers. */
+  private record Certificates(boolean areIssued, List<String> names) {}
+
   /**
    * Returns the cluster's client names, or nothing if the node gives no usable answer. An unsecured
    * cluster and a node of an older release refuse the request, which means that there are no names.
    */
-  private static Optional<List<String>> clientNames(
+  private static Optional<Certificates> clientNames(
       ClusterClient node, DatabaseSelection.Made.One database) {
     String body = new JsonBuilder().text("database", database.name()).end();
     if (!(node.command(NodeAction.CLIENT_NAMES.path(), body)
@@ -148,17 +151,19 @@ public final class ConnectionStringCommand extends DatabaseCommand {
       return Optional.empty();
     }
     return answer.isRefused()
-        ? Optional.of(List.of())
+        ? Optional.of(new Certificates(false, List.of()))
         : JsonObject.parse(answer.body())
             .filter(_ -> answer.code() == 200)
-            .map(json -> json.texts("names"));
+            .map(json ->
+                new Certificates(
+                    json.fields().get("certified") instanceof List, json.texts("names")));
   }
 
-  private int print(Request request, ClusterClient.Read status, List<String> clientNames) {
+  private int print(Request request, ClusterClient.Read status, Certificates certificates) {
     Arguments arguments = request.arguments();
     AvailableRoutes routes =
         new AvailableRoutes(
-            status.json(), clientNames, purpose(arguments), arguments.has(DIRECT.name()));
+            status.json(), certificates.names(), purpose(arguments), arguments.has(DIRECT.name()));
     Route route = route(arguments).orElseGet(() -> routes.best(driver(arguments)));
     Optional<Destination> destination = routes.find(route);
     if (destination.isEmpty()) {
@@ -168,7 +173,9 @@ public final class ConnectionStringCommand extends DatabaseCommand {
         new ConnectionString.Login(
             arguments.value(DBNAME.name()).orElse("postgres"),
             arguments.value(USER.name()),
-            arguments.value(ROOT_CERTIFICATE.name()));
+            arguments.value(ROOT_CERTIFICATE.name()),
+            route != Route.LOCAL_POOLER
+                && (certificates.areIssued() || destination.get().isPooled()));
     ConnectionString string =
         new ConnectionString(driver(arguments), form(arguments), destination.get(), login);
     Optional<String> problem = string.problem();

@@ -92,7 +92,27 @@ class ConnectionStringCommandTest {
         .isEqualTo(
             "host=db1,db2,db1,db2 port=6432,6432,6432,6432 dbname=postgres connect_timeout=2"
                 + " tcp_user_timeout=10000 "
-                + KEEPALIVES);
+                + KEEPALIVES
+                + " sslmode=require");
+  }
+
+  @Test
+  void tlsIsRequiredWhereverTheServerOffersIt() {
+    String pooled = Bodies.with(pooler("'10.0.0.101/24'"), VIP);
+    assertThat(printed(VIP)).doesNotContain("sslmode");
+    assertThat(printed(pooled, "--route", "local-pooler")).doesNotContain("sslmode");
+    assertThat(printed(pooled, "--driver", "node-postgres")).endsWith("?sslmode=no-verify");
+    clientNames = Optional.of("{\"names\":[],\"certified\":null}");
+    assertThat(printed(VIP)).doesNotContain("sslmode");
+    clientNames = Optional.of("{\"names\":[],\"certified\":[]}");
+    assertThat(printed(VIP)).endsWith(" sslmode=require");
+  }
+
+  @Test
+  void djangoUsesNoServerSideCursorsWithTransactionPooling() {
+    String pooled = Bodies.with(pooler("'10.0.0.101/24'"), VIP);
+    assertThat(printed(pooled, "--driver", "django")).contains("DISABLE_SERVER_SIDE_CURSORS");
+    assertThat(printed(pooled, "--driver", "django", "--session")).doesNotContain("CURSORS");
   }
 
   @ParameterizedTest
@@ -146,7 +166,7 @@ class ConnectionStringCommandTest {
     for (String status : List.of(PLAIN, Bodies.with(pooler("null"), PLAIN))) {
       assertThat(printed(status, "--driver=pgjdbc")).contains("socketTimeout=");
       assertThat(printed(status, "--driver=pgjdbc", "--session")).doesNotContain("socketTimeout");
-      assertThat(printed(status, "--session")).endsWith("connect_timeout=2 " + KEEPALIVES);
+      assertThat(printed(status, "--session")).contains("connect_timeout=2 " + KEEPALIVES);
     }
     assertThat(printed(VIP, "--driver=pgjdbc")).doesNotContain("socketTimeout");
   }
