@@ -11,11 +11,11 @@ public enum ProtectionMode {
    */
   PERFORMANCE,
   /**
-   * The default. Replication is synchronous while a standby can confirm commits. Otherwise the
-   * primary continues without a synchronous standby, once the ledger has recorded that decision.
+   * Replication is synchronous while a standby can confirm commits. Otherwise the primary continues
+   * without a synchronous standby, once the ledger has recorded that decision.
    */
   AVAILABILITY,
-  /** Always synchronous. Without a standby, writes wait. */
+  /** The default. Commits wait while neither a standby nor a witness confirms them. */
   PROTECTION;
 
   public boolean isSynchronous() {

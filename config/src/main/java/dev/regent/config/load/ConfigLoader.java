@@ -2,9 +2,9 @@ package dev.regent.config.load;
 
 import com.typesafe.config.ConfigObject;
 import dev.regent.config.settings.ClusterSettings;
-import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.SettingsHash;
 import dev.regent.config.settings.check.InvalidSettings;
+import dev.regent.config.settings.local.LocalPostgres;
 import dev.regent.config.settings.local.LocalRules;
 import dev.regent.config.settings.local.LocalSettings;
 import dev.regent.config.trust.TrustFile;
@@ -110,13 +110,15 @@ public final class ConfigLoader {
         changed.orElse(written),
         local,
         SettingsHash.of(written),
-        withDefaultMode(written, findings));
+        withDefaultListenAddresses(local, findings));
   }
 
-  private static List<DatabaseName> withDefaultMode(ClusterSettings cluster, Findings findings) {
-    return cluster.databases().stream()
-        .map(DatabaseSettings::name)
-        .filter(name -> !findings.isWritten("regent.cell.databases[%s].mode".formatted(name)))
+  private static List<DatabaseName> withDefaultListenAddresses(
+      LocalSettings local, Findings findings) {
+    return local.postgres().stream()
+        .map(LocalPostgres::database)
+        .filter(name ->
+            !findings.isWritten("regent.node.postgres[%s].listen-addresses".formatted(name)))
         .toList();
   }
 }

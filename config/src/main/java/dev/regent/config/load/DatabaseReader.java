@@ -1,6 +1,7 @@
 package dev.regent.config.load;
 
 import dev.regent.config.settings.DataNodeSettings;
+import dev.regent.config.settings.DataNodes;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.config.settings.SiteSettings;
@@ -10,6 +11,8 @@ import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.ProfileName;
+import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.witness.WitnessPlan;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,18 +30,42 @@ final class DatabaseReader {
   }
 
   DatabaseSettings read(Section database) {
-    return new DatabaseSettings(
-        database.value("name", Forms.DATABASE),
-        database.values("voters", Forms.NODE),
-        database.value("mode", Forms.MODE),
-        database.value("confirmations", Forms.CONFIRMATIONS),
-        database.value("max-lag", Forms.SIZE),
+    List<NodeId> voters = database.values("voters", Forms.NODE);
+    List<DataNodeSettings> dataNodes =
         database.elements("data-nodes", defaults.element(Schema.DATA_NODE, "data-node")).stream()
             .map(this::dataNode)
-            .toList(),
+            .toList();
+    int confirmations = database.value("confirmations", Forms.CONFIRMATIONS);
+    long standbys = DataNodes.standbysThatMayConfirm(dataNodes);
+    // With too few standbys, no commit could ever complete in the default mode.
+    ProtectionMode mode =
+        database.has("mode") || standbys >= confirmations
+            ? database.value("mode", Forms.MODE)
+            : ProtectionMode.AVAILABILITY;
+    boolean needsWitness = mode == ProtectionMode.PROTECTION && standbys == 1 && confirmations == 1;
+    return new DatabaseSettings(
+        database.value("name", Forms.DATABASE),
+        voters,
+        mode,
+        confirmations,
+        database.value("max-lag", Forms.SIZE),
+        dataNodes,
         vip(database),
         timings(database.section("timings", defaults.profile(profile, Schema.TIMINGS, "timings"))),
-        site(database));
+        site(database),
+        witnessWal(database, voters, dataNodes).filter(_ -> needsWitness),
+        !database.has("mode"));
+  }
+
+  /** Chooses the first voter by name that runs no server of this database cluster. */
+  private static Optional<WitnessPlan> witnessWal(
+      Section database, List<NodeId> voters, List<DataNodeSettings> dataNodes) {
+    int port = database.value("witness-wal-port", Forms.PORT);
+    boolean isWanted = database.value("witness-wal", Forms.YES_OR_NO) && !database.has("site");
+    return voters.stream()
+        .filter(voter -> isWanted && dataNodes.stream().noneMatch(one -> one.node().equals(voter)))
+        .min(NodeId::compareTo)
+        .map(witness -> new WitnessPlan(witness, port, WitnessPlan.LARGEST_BYTES));
   }
 
   /**

@@ -13,13 +13,13 @@ public sealed interface LoadResult {
    *
    * @param settingsHash the hash of the shared settings as the files have them, before the trust
    *     list is applied; it must be equal on all nodes (L6)
-   * @param withDefaultMode the databases for which the files name no replication mode
+   * @param withDefaultListenAddresses the databases for which the files name no listen-addresses
    */
   record Loaded(
       ClusterSettings cluster,
       LocalSettings local,
       String settingsHash,
-      List<DatabaseName> withDefaultMode)
+      List<DatabaseName> withDefaultListenAddresses)
       implements LoadResult {}
 
   /**

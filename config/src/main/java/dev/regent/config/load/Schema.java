@@ -41,6 +41,8 @@ record Schema(String where, String nameKey, List<String> keys) {
               "mode",
               "confirmations",
               "max-lag",
+              "witness-wal",
+              "witness-wal-port",
               "data-nodes",
               "vip",
               "site",

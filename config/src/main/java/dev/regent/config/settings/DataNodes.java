@@ -25,4 +25,10 @@ public final class DataNodes {
   private static int priority(Member.Copy copy) {
     return Math.clamp(copy.priority(), 0, DataNodeSettings.HIGHEST_PRIORITY);
   }
+
+  /** Returns how many of a new cluster's data nodes can be synchronous standbys at a time. */
+  public static long standbysThatMayConfirm(List<DataNodeSettings> dataNodes) {
+    long able = dataNodes.stream().filter(node -> node.firstTags().mayConfirm()).count();
+    return Math.max(0, able - 1);
+  }
 }

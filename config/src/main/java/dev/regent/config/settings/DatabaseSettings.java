@@ -5,6 +5,7 @@ import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.witness.WitnessPlan;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,9 @@ import java.util.stream.Stream;
  * @param confirmations the desired number of standbys that confirm each commit in the synchronous
  *     modes. The safety rules call this number k.
  * @param maxLagBytes how many bytes of WAL a failover may lose in the mode {@code performance}
+ * @param witnessWal the witness that keeps WAL when the cluster is formed
+ * @param hasDefaultMode whether the files name no mode. A cluster that an earlier release has
+ *     formed from such files is in availability mode.
  */
 public record DatabaseSettings(
     DatabaseName name,
@@ -31,7 +35,9 @@ public record DatabaseSettings(
     List<DataNodeSettings> dataNodes,
     Optional<VipSettings> vip,
     RoleTimings timings,
-    Optional<SiteSettings> site) {
+    Optional<SiteSettings> site,
+    Optional<WitnessPlan> witnessWal,
+    boolean hasDefaultMode) {
   public DatabaseSettings {
     voters = voters.stream().sorted().toList();
     dataNodes = dataNodes.stream().sorted(Comparator.comparing(DataNodeSettings::node)).toList();
@@ -45,13 +51,49 @@ public record DatabaseSettings(
    */
   public DatabaseSettings with(List<NodeId> voting, List<DataNodeSettings> copies) {
     return new DatabaseSettings(
-        name, voting, mode, confirmations, maxLagBytes, copies, vip, timings, site);
+        name,
+        voting,
+        mode,
+        confirmations,
+        maxLagBytes,
+        copies,
+        vip,
+        timings,
+        site,
+        witnessWal,
+        hasDefaultMode);
   }
 
   /** Returns these settings with the timings of another profile. */
   public DatabaseSettings with(RoleTimings next) {
     return new DatabaseSettings(
-        name, voters, mode, confirmations, maxLagBytes, dataNodes, vip, next, site);
+        name,
+        voters,
+        mode,
+        confirmations,
+        maxLagBytes,
+        dataNodes,
+        vip,
+        next,
+        site,
+        witnessWal,
+        hasDefaultMode);
+  }
+
+  /**
+   * Returns a warning for the owner of a new cluster whose commits wait as soon as one standby is
+   * away.
+   */
+  public Optional<String> lackOfReserve() {
+    boolean waits =
+        mode == ProtectionMode.PROTECTION
+            && witnessWal.isEmpty()
+            && DataNodes.standbysThatMayConfirm(dataNodes) <= confirmations;
+    return Optional.of(
+            ("commits in %s will wait whenever a data node is away, because no witness keeps WAL;"
+                    + " add a standby, or choose availability mode")
+                .formatted(name))
+        .filter(_ -> waits);
   }
 
   /** Returns the voters and the data nodes, all of which have a replica of the ledger. */

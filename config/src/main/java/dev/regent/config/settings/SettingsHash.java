@@ -4,6 +4,7 @@ import dev.regent.config.settings.timing.ElectionTimings;
 import dev.regent.config.settings.timing.LeaseTimings;
 import dev.regent.config.settings.timing.RoleTimings;
 import dev.regent.protocol.NodeTags;
+import dev.regent.protocol.ProtectionMode;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -16,7 +17,8 @@ import java.util.stream.Collectors;
  *
  * <p>It depends only on values in {@link ClusterSettings}, but not on all of them: zones, sites,
  * tokens, client certificates and {@code postgres-tls} are left out. The order, format and location
- * of the files do not matter, and neither does whether a value was written or is a default.
+ * of the files do not matter, and neither does whether a value other than the mode was written or
+ * is a default.
  */
 public final class SettingsHash {
   /**
@@ -71,11 +73,12 @@ public final class SettingsHash {
         .formatted(node.id(), node.role(), node.host(), node.clusterPort(), node.httpPort());
   }
 
+  /** An omitted mode is hashed as the default of release 0.5.0, whose hashes must still match. */
   private static String text(DatabaseSettings database) {
     return "database %s,%s,%d,%d\nvoters %s\n%s\nvip %s\ntimings %s"
         .formatted(
             database.name(),
-            database.mode(),
+            database.hasDefaultMode() ? ProtectionMode.AVAILABILITY : database.mode(),
             database.confirmations(),
             database.maxLagBytes(),
             database.voters(),

@@ -78,7 +78,9 @@ class TimingRulesTest {
         List.of(),
         Optional.empty(),
         timings,
-        Optional.empty());
+        Optional.empty(),
+        Optional.empty(),
+        false);
   }
 
   private static Duration millis(int millis) {

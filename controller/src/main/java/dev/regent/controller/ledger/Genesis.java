@@ -9,6 +9,8 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.VoterSet;
+import dev.regent.protocol.state.WitnessChange;
+import dev.regent.protocol.witness.WitnessPlan;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -29,12 +31,26 @@ public final class Genesis {
 
   private Genesis() {}
 
-  /** Builds the entry. Equal arguments give an equal entry, including its hash, on every voter. */
+  /**
+   * What a new ledger begins with.
+   *
+   * @param witnessWal the witness that keeps WAL
+   */
+  public record Terms(ProtectionMode mode, Optional<WitnessPlan> witnessWal, Duration ttl) {}
+
+  /** Builds the entry of a ledger in which no witness keeps WAL. */
   public static Entry of(
       List<Voter> vector, String settingsHash, ProtectionMode mode, Duration ttl) {
+    return of(vector, settingsHash, new Terms(mode, Optional.empty(), ttl));
+  }
+
+  /** Builds the entry. Equal arguments give an equal entry, including its hash, on every voter. */
+  public static Entry of(List<Voter> vector, String settingsHash, Terms terms) {
     VoterSet voters = new VoterSet(REVISION, vector);
     FormationId formation = new FormationId(hash(voters, settingsHash));
-    DatabaseState state = DatabaseState.initial(formation, voters, mode, ttl);
+    DatabaseState initial = DatabaseState.initial(formation, voters, terms.mode(), terms.ttl());
+    DatabaseState state =
+        terms.witnessWal().map(plan -> WitnessChange.founded(initial, plan)).orElse(initial);
     return new Entry(
         REVISION,
         Revision.NONE,

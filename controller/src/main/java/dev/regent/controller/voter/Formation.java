@@ -1,5 +1,6 @@
 package dev.regent.controller.voter;
 
+import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.controller.ledger.Acceptor;
 import dev.regent.controller.ledger.Genesis;
 import dev.regent.controller.ledger.Replica;
@@ -197,7 +198,11 @@ final class Formation {
 
   private static Entry genesis(Turn turn, List<Voter> vector) {
     VoterSetup setup = turn.setup();
-    return Genesis.of(vector, setup.settingsHash(), setup.database().mode(), setup.lease().ttl());
+    DatabaseSettings database = setup.database();
+    return Genesis.of(
+        vector,
+        setup.settingsHash(),
+        new Genesis.Terms(database.mode(), database.witnessWal(), setup.lease().ttl()));
   }
 
   /**
@@ -221,6 +226,7 @@ final class Formation {
     if (Acceptor.accept(replica, genesis) instanceof Acceptor.AcceptVerdict.Store store) {
       store.persist().forEach(turn::persist);
       turn.note(Effect.Level.INFO, "formed formation=" + genesis.state().formation());
+      turn.setup().database().lackOfReserve().ifPresent(text -> turn.note(Effect.Level.WARN, text));
     }
   }
 

@@ -79,13 +79,14 @@ final class Proposals {
 
   /**
    * Returns whether the members should be recorded now because the configuration file gives them
-   * zones. Zones take effect only in the ledger, so they are recorded as soon as possible.
+   * zones, or because a witness keeps WAL. Both take effect only once the ledger has the members.
    */
-  static boolean areZonesDue(Turn turn, RoleView view) {
+  static boolean areMembersDue(Turn turn, RoleView view) {
     return view.state().members().isEmpty()
         && view.state().phase() instanceof Phase.Primary
-        && hasZones(turn.setup().members())
-        && OperatorCommands.older(turn, Format.ZONES).isEmpty();
+        && (hasZones(turn.setup().members())
+            ? OperatorCommands.older(turn, Format.ZONES).isEmpty()
+            : view.state().witnessWal().isPresent());
   }
 
   /**

@@ -60,7 +60,7 @@ final class RoleControl {
       case RoleDecision.Propose propose -> Proposals.propose(turn, propose.event());
       case RoleDecision.AskReports ask -> askReports(turn, view);
       case RoleDecision.HandOver handOver -> handOver(turn, handOver.to());
-      case RoleDecision.Hold _ when Proposals.areZonesDue(turn, view) ->
+      case RoleDecision.Hold _ when Proposals.areMembersDue(turn, view) ->
           Proposals.recordMembers(turn);
       case RoleDecision.Hold hold -> {
         repeatRequests(turn, view);

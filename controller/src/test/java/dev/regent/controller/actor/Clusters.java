@@ -57,7 +57,9 @@ public final class Clusters {
             new DataNodeSettings(B, new Endpoint("127.0.77.2", 5432), 100)),
         Optional.empty(),
         Profile.DEFAULT.roles(),
-        Optional.empty());
+        Optional.empty(),
+        Optional.empty(),
+        false);
   }
 
   public static VoterSetup setup(NodeId self) {

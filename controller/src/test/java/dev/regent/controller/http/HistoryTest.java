@@ -108,7 +108,7 @@ class HistoryTest {
         Arguments.of(
             new LedgerEvent.SyncSetChanged(SyncSet.ALONE, SyncReason.STANDBY_LOST),
             "sync-set-changed null",
-            "do not wait"),
+            "no standby is synchronous"),
         Arguments.of(
             new LedgerEvent.VoterReplaced(Samples.voter(Samples.W)), "voter-replaced w", "again"),
         Arguments.of(new LedgerEvent.Paused("ann"), "paused a", "until resume"),

@@ -83,8 +83,7 @@ class RevokedAccessTest {
     clientKey = client.digest();
     tls = MemberTls.of(Samples.A, node, () -> security, (_, _) -> {});
     server =
-        new RunningServer(
-            new HttpAuthenticator.Keyed(tls, () -> SecuredDoorsTest.settings(security)));
+        new RunningServer(new HttpAuthenticator.Keyed(tls, () -> SecuredSettings.with(security)));
     anonymous = MemberTls.visiting(node.digest());
     ClusterSecurity ofClient =
         new ClusterSecurity(

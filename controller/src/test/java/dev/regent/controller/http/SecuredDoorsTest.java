@@ -8,13 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.config.settings.AccessToken;
 import dev.regent.config.settings.ClusterSecurity;
-import dev.regent.config.settings.ClusterSettings;
-import dev.regent.config.settings.DataNodeSettings;
-import dev.regent.config.settings.DatabaseSettings;
-import dev.regent.config.settings.NodeRole;
-import dev.regent.config.settings.NodeSettings;
 import dev.regent.config.settings.PostgresTls;
-import dev.regent.config.settings.timing.Profile;
 import dev.regent.controller.http.patroni.Probe;
 import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
@@ -22,7 +16,6 @@ import dev.regent.controller.tls.MemberTls;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.CommandResult;
 import java.io.IOException;
@@ -137,7 +130,8 @@ class SecuredDoorsTest {
     plain = new RunningServer(new HttpAuthenticator.Plain(new Endpoint("10.0.0.1", 7481)));
     keyed =
         new RunningServer(
-            new HttpAuthenticator.Keyed(tls(Samples.A, key(Samples.A)), () -> settings(cluster)));
+            new HttpAuthenticator.Keyed(
+                tls(Samples.A, key(Samples.A)), () -> SecuredSettings.with(cluster)));
   }
 
   @AfterAll
@@ -173,38 +167,6 @@ class SecuredDoorsTest {
         key,
         () -> new ClusterSecurity(keys, cluster.tokens(), cluster.clients(), PostgresTls.OFF),
         (who, shown) -> {});
-  }
-
-  static ClusterSettings settings(ClusterSecurity security) {
-    return new ClusterSettings(
-        "test",
-        Stream.of(Samples.A, Samples.B, Samples.W).map(SecuredDoorsTest::settings).toList(),
-        Profile.DEFAULT.lease(),
-        Profile.DEFAULT.election(),
-        List.of(database()),
-        Optional.of(security));
-  }
-
-  private static DatabaseSettings database() {
-    return new DatabaseSettings(
-        Samples.ORDERS,
-        List.of(Samples.A, Samples.B, Samples.W),
-        ProtectionMode.AVAILABILITY,
-        1,
-        0,
-        Stream.of(Samples.A, Samples.B)
-            .map(node -> new DataNodeSettings(node, new Endpoint(node.name(), 5432), 100))
-            .toList(),
-        Optional.empty(),
-        Profile.DEFAULT.roles(),
-        Optional.empty(),
-        Optional.empty(),
-        false);
-  }
-
-  private static NodeSettings settings(NodeId node) {
-    NodeRole role = node.equals(Samples.W) ? NodeRole.WITNESS : NodeRole.DATA;
-    return new NodeSettings(node, role, node.name(), 7400, 7480, 7481, Optional.empty());
   }
 
   private static Asker asker(SSLSocketFactory sockets) {

@@ -82,7 +82,7 @@ final class SmallHeapServer implements AutoCloseable {
     try (var plain = new RunningServer(new HttpAuthenticator.Plain(new Endpoint("a", 7481)));
         var secured =
             new RunningServer(
-                new HttpAuthenticator.Keyed(tls, () -> SecuredDoorsTest.settings(security)))) {
+                new HttpAuthenticator.Keyed(tls, () -> SecuredSettings.with(security)))) {
       plain.access.become(Samples.primary());
       secured.access.become(Samples.primary());
       System.out.println(ANSWER + plain.address.port());

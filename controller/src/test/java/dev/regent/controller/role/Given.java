@@ -220,7 +220,9 @@ public final class Given {
             .toList(),
         Optional.empty(),
         Profile.DEFAULT.roles(),
-        Optional.empty());
+        Optional.empty(),
+        Optional.empty(),
+        false);
   }
 
   /** Returns the settings with a higher priority for the node. */
@@ -237,7 +239,9 @@ public final class Given {
             .toList(),
         equal.vip(),
         equal.timings(),
-        Optional.empty());
+        Optional.empty(),
+        Optional.empty(),
+        false);
   }
 
   static Command maintenance(NodeId node) {

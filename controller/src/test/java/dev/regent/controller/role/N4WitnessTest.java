@@ -138,7 +138,7 @@ class N4WitnessTest {
                 Given.T1, Given.session(Given.A), reason, Optional.empty(), false, acceptsLoss))
         .dataNodes(Given.A, Given.B, Given.C)
         .sync(Given.sync(1, members))
-        .witness(new WitnessWal(new WitnessPlan(Given.W, 7483, 1L << 30), true, Optional.of(store)))
+        .witness(WitnessWal.of(new WitnessPlan(Given.W, 7483, 1L << 30)).with(store))
         .asked(Duration.ofSeconds(2));
   }
 }

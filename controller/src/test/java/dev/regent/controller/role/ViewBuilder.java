@@ -325,7 +325,9 @@ final class ViewBuilder {
             timings.restartDeadline(),
             restartFirst,
             timings.candidateWait()),
-        siteInFile);
+        siteInFile,
+        Optional.empty(),
+        false);
   }
 
   DatabaseState state() {

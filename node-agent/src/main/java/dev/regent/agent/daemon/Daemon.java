@@ -9,6 +9,7 @@ import dev.regent.agent.daemon.startup.Refused;
 import dev.regent.agent.daemon.watch.AddressWatch;
 import dev.regent.agent.daemon.watch.DiskCheck;
 import dev.regent.agent.daemon.watch.TaskWatch;
+import dev.regent.agent.engine.witness.store.StorePorts;
 import dev.regent.agent.linux.clock.BootClock;
 import dev.regent.agent.linux.files.Account;
 import dev.regent.agent.linux.files.FileEntries;
@@ -113,7 +114,8 @@ public final class Daemon implements AutoCloseable {
             node,
             databases.stream().map(DatabaseServices::context).toList(),
             new Diagnostics(file, settings));
-    databases.forEach(database -> database.startAll(tls));
+    StorePorts storePorts = new StorePorts(tls.map(own -> own::calledOn));
+    databases.forEach(database -> database.startAll(tls, storePorts));
     access.dataNodes().forEach(dataNode -> dataNode.awaitLease(LEASE_FIRST));
     new HttpPorts(node, access, security).open(tls);
     DeferredStart.begin(settings.cluster(), settings.local().self(), cluster);

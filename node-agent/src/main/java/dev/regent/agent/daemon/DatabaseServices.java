@@ -4,6 +4,7 @@ import dev.regent.agent.daemon.startup.InstalledServers;
 import dev.regent.agent.daemon.watch.RenewalWatch;
 import dev.regent.agent.daemon.watch.SiteWatch;
 import dev.regent.agent.engine.postgres.PostgresEngine;
+import dev.regent.agent.engine.witness.store.StorePorts;
 import dev.regent.agent.service.Service;
 import dev.regent.agent.service.Services;
 import dev.regent.agent.service.backup.BackupService;
@@ -65,7 +66,7 @@ final class DatabaseServices {
   }
 
   /** Starts the services, after which the node takes part in the database cluster. */
-  void startAll(Optional<MemberTls> tls) {
+  void startAll(Optional<MemberTls> tls, StorePorts storePorts) {
     start(hooks);
     // The notification program runs only on a node that belongs to this database cluster.
     start(new Notifier(context, hooks.notifyProgram().filter(_ -> context.isMember())));
@@ -73,7 +74,7 @@ final class DatabaseServices {
       context.engine().ifPresent(engine -> tls.ifPresent(engine.witness()::secure));
       startDataNode(context.dataNode().get());
     } else {
-      start(new StoreService(context, tls));
+      start(new StoreService(context, tls, storePorts));
     }
   }
 

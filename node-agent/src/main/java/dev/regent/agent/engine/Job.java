@@ -144,7 +144,8 @@ public sealed interface Job {
    * Puts a {@link SyncRule}, from which {@code synchronous_standby_names} is derived, in force for
    * every backend (S1), and then reads the insert LSN. Returns {@link JobResult.SyncInForce}.
    *
-   * @param opens whether the job also does the work of {@link Open}, which saves a reload
+   * @param opens whether the job also does the work of {@link Open}, which saves a reload. If
+   *     commits are not yet known to wait as the rule requires, it admits clients last.
    */
   record ApplySync(Revision revision, SyncRule rule, boolean opens) implements Job {
     public ApplySync(Revision revision, SyncRule rule) {

@@ -167,13 +167,13 @@ final class Plan {
   }
 
   /**
-   * Returns whether the reload that sets {@code synchronous_standby_names} may also admit clients,
-   * because the ledger requires no synchronous standby (R6). After a failed job, the two get
-   * separate reloads, so that an error in pg_hba.conf does not keep the setting from being applied.
+   * Returns whether the job that sets {@code synchronous_standby_names} may also admit clients,
+   * because no standby has to confirm the end of recovery first (R6). After a failed job, the two
+   * get separate reloads, so that an error in pg_hba.conf does not keep the setting from being
+   * applied.
    */
   private static boolean opensAtOnce(AgentTurn turn, Desired.Serve serve) {
-    boolean waitsForNobody = serve.sync().isAlone() && serve.rule().required() == 0;
-    return waitsForNobody
+    return serve.sync().isAlone()
         && !turn.facts().observed().orElseThrow().acceptsClients()
         && turn.work().failures() == 0
         && TaskJobs.ofPrimary(turn).isEmpty();

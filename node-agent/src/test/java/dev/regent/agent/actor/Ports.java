@@ -39,7 +39,9 @@ final class Ports {
               List.of(new DataNodeSettings(SESSION.node(), new Endpoint("10.0.0.1", 5432), 100)),
               Optional.empty(),
               Profile.DEFAULT.roles(),
-              Optional.empty()),
+              Optional.empty(),
+              Optional.empty(),
+              false),
           Profile.DEFAULT.lease(),
           Profile.DEFAULT.election(),
           Optional.empty());

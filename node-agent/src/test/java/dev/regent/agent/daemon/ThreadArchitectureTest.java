@@ -28,7 +28,7 @@ class ThreadArchitectureTest {
       NodeActionRoutes NodeRoutes NodeSecurity NodeShutdown OriginCheck PeriodicChecks
       PgBackRestProcess PgBouncers PlainSql PoolWatch ProcessExitWatch RawSocket Reachability
       ReadersAddress RecordedRoles RestoreService RestoreTester RoleProbe ServerStopper SlotCopies
-      SlotFailover StandbyReadiness StoreServer StoreSocket UpgradeService WitnessOrderRoute
+      SlotFailover StandbyReadiness StorePorts StoreSocket UpgradeService WitnessOrderRoute
       Workers
       """;
 

@@ -158,9 +158,9 @@ class H1PlanTest {
     Desired planned = new Desired.Serve(Node.T1, Node.TL2, Node.B1.rule(), SyncSet.ALONE, Node.END);
     node.told(13, planned);
     assertThat(node.started())
-        .containsExactly(new Job.ApplySync(Node.revision(13), Node.B1.rule()));
+        .containsExactly(new Job.ApplySync(Node.revision(13), Node.B1.rule(), true));
     node.ends(new JobResult.SyncInForce(Node.revision(13), Node.B1.rule(), new Lsn(400)));
-    assertThat(node.started()).containsExactly(new Job.Open());
+    assertThat(node.started()).isEmpty();
   }
 
   @Test

@@ -2,14 +2,12 @@ package dev.regent.agent.holder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.Milestone;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.report.PostgresStatus;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -33,10 +31,9 @@ class MilestoneTest {
   void theAdmissionOfClientsIsRecorded() {
     Node node = Node.serving();
     node.told(12, new Desired.Serve(Node.T1, Node.TL2, Node.B1.rule(), SyncSet.ALONE, Node.END));
-    node.ends(new JobResult.SyncInForce(Node.revision(12), Node.B1.rule(), new Lsn(400)));
-    assertThat(node.started()).containsExactly(new Job.Open());
+    assertThat(reached(node)).isEmpty();
 
-    node.after(Duration.ofMillis(1)).ends(new JobResult.Done());
+    node.ends(new JobResult.SyncInForce(Node.revision(12), Node.B1.rule(), new Lsn(400)));
 
     assertThat(reached(node)).containsExactly(Milestone.OPENED);
   }

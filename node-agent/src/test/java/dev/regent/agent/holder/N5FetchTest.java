@@ -29,7 +29,8 @@ class N5FetchTest {
           Optional.of(new StoreMark(new StoreId(1), WalPosition.NONE)),
           Optional.empty(),
           List.of(),
-          List.of());
+          List.of(),
+          Optional.empty());
 
   @Test
   void aFetchMayTakeAnHourButEndsWhenThereIsAPrimaryToFollow() {

@@ -121,7 +121,9 @@ final class Node {
                 new DataNodeSettings(C, new Endpoint("10.0.0.3", 5432), 100)),
             Optional.of(VipSettings.of("10.0.0.9/24", "eth0")),
             Profile.DEFAULT.roles(),
-            Optional.empty()),
+            Optional.empty(),
+            Optional.empty(),
+            false),
         LEASE,
         Profile.DEFAULT.election(),
         Optional.empty());

@@ -95,8 +95,8 @@ class R6PrimaryTest {
   void clientsAreAdmittedAtOnceIfKIsZero() {
     Node node = Node.serving();
     node.told(12, new Desired.Serve(Node.T1, Node.TL2, Node.B1.rule(), SyncSet.ALONE, Node.END));
-    node.ends(new JobResult.SyncInForce(Node.revision(12), Node.B1.rule(), new Lsn(400)));
-    assertThat(node.started()).containsExactly(new Job.Open());
+    assertThat(node.started())
+        .containsExactly(new Job.ApplySync(Node.revision(12), Node.B1.rule(), true));
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.regent.protocol.message;
 
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Token;
 import dev.regent.protocol.state.Promotion;
 import dev.regent.protocol.witness.StoreMark;
 import dev.regent.protocol.witness.WitnessPlan;
@@ -19,6 +20,7 @@ import java.util.Optional;
  *     position (N5).
  * @param synchronous the data nodes in the synchronous set
  * @param keptFor the standbys for which the store keeps all WAL that they still lack (N9)
+ * @param formerWriter the earlier fencing token whose store the relay may continue (N11)
  */
 public record WitnessOrder(
     WitnessPlan plan,
@@ -26,7 +28,8 @@ public record WitnessOrder(
     Optional<StoreMark> counted,
     Optional<Promotion> relay,
     List<NodeId> synchronous,
-    List<NodeId> keptFor) {
+    List<NodeId> keptFor,
+    Optional<Token> formerWriter) {
   public Endpoint endpoint() {
     return new Endpoint(host, plan.port());
   }

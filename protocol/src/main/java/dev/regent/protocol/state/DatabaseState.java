@@ -313,7 +313,9 @@ public record DatabaseState(
   }
 
   DatabaseState with(Promotion promotion) {
-    return changed(draft -> draft.lastPromoted = Optional.of(promotion)).with(promotion.timeline());
+    return changed(draft -> draft.lastPromoted = Optional.of(promotion))
+        .with(promotion.timeline())
+        .withWitnessWal(witnessWal.map(witness -> witness.after(Optional.empty())));
   }
 
   DatabaseState with(SystemId id) {

@@ -40,9 +40,7 @@ public final class StateChange {
       case LedgerEvent.PrimaryGranted granted -> granted(state, revision, granted);
       case LedgerEvent.RestartPlanned planned -> restart(state, planned);
       case LedgerEvent.Promoted promoted ->
-          promoted(
-              UpgradeChange.promoted(RestoreChange.promoted(state, revision, promoted), revision),
-              promoted);
+          WitnessChange.promoted(state, revision, promoted(state, revision, promoted));
       case LedgerEvent.PrimaryRevoked revoked -> revoked(state, revoked);
       case LedgerEvent.PrimaryFenced fenced -> fenced(state, fenced);
       case LedgerEvent.SwitchoverStarted started -> switchover(state, started);
@@ -156,7 +154,10 @@ public final class StateChange {
         .with(new Phase.Granted(token, holder, planned.timeline(), true));
   }
 
-  private static DatabaseState promoted(DatabaseState state, LedgerEvent.Promoted promoted) {
+  private static DatabaseState promoted(
+      DatabaseState before, Revision revision, LedgerEvent.Promoted promoted) {
+    DatabaseState state =
+        UpgradeChange.promoted(RestoreChange.promoted(before, revision, promoted), revision);
     Invariants.require(state.phase() instanceof Phase.Granted, "only a grant is promoted");
     Phase.Granted granted = (Phase.Granted) state.phase();
     Invariants.require(

@@ -1,6 +1,7 @@
 package dev.regent.simulation.demo;
 
 import dev.regent.config.settings.timing.Profile;
+import dev.regent.protocol.witness.WitnessPlan;
 import dev.regent.simulation.harness.cluster.ClusterDirectory;
 import dev.regent.simulation.harness.cluster.ClusterPlan;
 import dev.regent.simulation.harness.cluster.NodeFiles;
@@ -43,7 +44,8 @@ final class DemoPlanner {
     return new ClusterPlan(
         place,
         programs,
-        ClusterPlan.Terms.usual(options.profile().equals("fast") ? Profile.FAST : Profile.DEFAULT),
+        ClusterPlan.Terms.installed(
+            options.profile().equals("fast") ? Profile.FAST : Profile.DEFAULT),
         options.vip().map(address -> ClusterPlan.Vip.of(address, "lo")),
         List.of(
             node(place.files("a"), "127.0.0.11", ports),
@@ -84,9 +86,14 @@ final class DemoPlanner {
                 "cluster",
                 CLUSTER,
                 new FreePorts().find(CLUSTER, CLUSTER_PORTS, List.of(address))),
-            witness ? POSTGRES : postgresPort(name, address, ports)),
+            witness ? storePort(name, address) : postgresPort(name, address, ports)),
         files,
         Optional.empty());
+  }
+
+  private int storePort(String name, String address) {
+    int wanted = WitnessPlan.DEFAULT_PORT;
+    return said(name, "the WAL store", wanted, new FreePorts().find(wanted, List.of(address)));
   }
 
   // Daemons connect to their server on 127.0.0.1, so two servers here cannot share a port.

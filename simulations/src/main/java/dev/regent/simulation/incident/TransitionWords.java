@@ -19,7 +19,8 @@ record TransitionWords(Transition transition) {
   // Where a pattern has two wordings, the second is that of older releases, whose histories can be
   // replayed too.
   private static final Pattern ALONE =
-      Pattern.compile("commits do not wait for a standby|it confirms writes alone");
+      Pattern.compile(
+          "no standby is synchronous|commits do not wait for a standby|it confirms writes alone");
   private static final Pattern FOUNDERS = Pattern.compile("formation \\S+ of (" + NAMES + ")");
   private static final Pattern CONSIDERED = Pattern.compile("(" + NAME + ") at TL[0-9]");
   private static final Pattern PREFERRED =

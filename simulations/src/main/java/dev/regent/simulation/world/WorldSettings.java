@@ -276,7 +276,9 @@ public record WorldSettings(
             .toList(),
         Optional.of(VipSettings.of("10.0.0.100/24", "eth0")),
         profile.roles(),
-        site);
+        site,
+        Optional.empty(),
+        false);
   }
 
   private int priority(NodeId node) {

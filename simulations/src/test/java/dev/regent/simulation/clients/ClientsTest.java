@@ -186,7 +186,7 @@ class ClientsTest {
     ClusterPlan usual =
         stage.plan(
             new ClusterPlan.Terms(
-                Profile.DEFAULT, ProtectionMode.AVAILABILITY, 1, List.of(200, 100)));
+                Profile.DEFAULT, ProtectionMode.AVAILABILITY, 1, List.of(200, 100), false));
     return new ClusterPlan(
         usual.place(),
         usual.programs(),

@@ -84,7 +84,7 @@ class WitnessSpeedTest extends OrderedSteps {
   @Order(3)
   void ratesAreCloseToThoseOfPgReceivewal() throws Exception {
     cluster.regent("witness-wal", "enable", "--max-size=4GB").succeeded();
-    cluster.regent("set-mode", "--mode=protection").succeeded();
+
     cluster.crash(B);
     awaitRule("ANY 1 (w)");
     Process reference = receiveWalAsTheWitness();

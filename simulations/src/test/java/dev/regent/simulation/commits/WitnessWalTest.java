@@ -56,7 +56,9 @@ class WitnessWalTest extends OrderedSteps {
 
   @Test
   @Order(1)
-  void enablingSaysWhatCommitsWillCost() throws IOException, SQLException {
+  void itIsTheDefaultAndEnablingSaysWhatCommitsWillCost() throws IOException, SQLException {
+    awaitRest();
+    assertThat(status().shown("mode")).isEqualTo("protection");
     assertThat(cluster.regent("witness-wal", "enable", "--max-size=512").err())
         .contains("with its unit");
     assertThat(cluster.regent("witness-wal", "enable", "--max-size=1MB").failed())

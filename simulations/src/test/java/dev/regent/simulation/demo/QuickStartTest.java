@@ -73,7 +73,7 @@ class QuickStartTest {
     crash(second);
     assertThat(awaitRedundant(status)).as("the primary after the crash").isEqualTo(first);
     assertThat(checkout.output(page.removeFirst()))
-        .containsSubsequence("PostgreSQL crashed", "switchover", "genesis");
+        .containsSubsequence("PostgreSQL crashed", "switchover");
 
     assertThat(page).as("commands of the page that this test does not run").isEmpty();
     pressControlC();

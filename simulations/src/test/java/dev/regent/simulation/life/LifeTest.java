@@ -78,11 +78,7 @@ class LifeTest extends PackagedCluster {
     int begun = 0;
     try {
       Machines machines = new Machines(this, booted, file, UUID.randomUUID().toString());
-      machines.install(seed % 2 == 1 ? " --witness-wal" : "");
-      machines.configure(plan);
-      if (seed % 2 == 1) {
-        booted.awaitOutput(A, "regent status --json", "\"receiving\": *true");
-      }
+      install(machines, booted, plan, seed % 2 == 1);
       try (Life life = new Life(machines, plan)) {
         for (Step step : plan.steps()) {
           System.out.printf("%s seed %d, step %d: %s%n", Instant.now(), seed, ++begun, step);
@@ -106,6 +102,20 @@ class LifeTest extends PackagedCluster {
           failed);
     } finally {
       booted.close();
+    }
+  }
+
+  private static void install(
+      Machines machines, SystemdHosts booted, LifePlan plan, boolean withDefaultMode)
+      throws IOException {
+    machines.install();
+    if (!withDefaultMode) {
+      booted.await(A, "regent set-mode --mode availability");
+      booted.await(A, "regent witness-wal disable");
+    }
+    machines.configure(plan);
+    if (withDefaultMode) {
+      booted.awaitOutput(A, "regent status --json", "\"receiving\": *true");
     }
   }
 }

@@ -55,12 +55,12 @@ record Machines(PackagedCluster setup, SystemdHosts hosts, Path file, String pas
     return "--data-directory %s --bin-directory %s".formatted(DATA, binaries(major));
   }
 
-  void install(String moreOptions) throws IOException {
+  void install() throws IOException {
     setup.use(hosts);
     hosts.cutPower(C);
     setup.install(file, W);
     prepare(List.of(A, B));
-    setup.setUp(setupOptions(VERSIONS.getFirst()) + moreOptions);
+    setup.setUp(setupOptions(VERSIONS.getFirst()));
     if (!OrderedSteps.BENCHMARK) {
       // A stall of a busy machine must not cause a failover.
       hosts.await(A, "regent set-profile relaxed");

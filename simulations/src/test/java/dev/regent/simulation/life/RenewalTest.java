@@ -46,7 +46,7 @@ class RenewalTest extends PackagedCluster {
             Topology.of("renewal", List.of(A, B, C), List.of(W)), directory, System.out::println);
     Machines machines =
         new Machines(this, booted, Packages.current(), UUID.randomUUID().toString());
-    machines.install("");
+    machines.install();
     machines.configure(LifePlan.PLAIN);
     life = closeLater(new Life(machines, LifePlan.PLAIN));
     token = life.cluster.regent("token create ann --role admin 2>/dev/null").strip();

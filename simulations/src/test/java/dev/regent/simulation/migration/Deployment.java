@@ -128,7 +128,8 @@ public abstract class Deployment extends OrderedSteps {
   /**
    * Writes Regent's configuration on all nodes.
    *
-   * @param database more keys of the database cluster
+   * @param database more keys of the database cluster, which is in availability mode unless they
+   *     name another
    * @param server more keys of each node's server
    */
   public final void configure(String database, String server) {
@@ -138,6 +139,7 @@ public abstract class Deployment extends OrderedSteps {
           name = shop
           nodes = [%s]
           databases = [ { name = orders, voters = %s, data-nodes = [%s]
+            mode = availability
             %s } ]
         }
         """

@@ -19,7 +19,7 @@ class KeepalivedToVipTest extends PromotingKeepalived {
   @Override
   protected void start(Path directory) throws IOException {
     startPair(directory, Keepalived.CHECKING, Keepalived.TRACKING);
-    configure(VIP_SETTING, SOCKET_SETTING);
+    configure("mode = protection\n" + VIP_SETTING, SOCKET_SETTING);
   }
 
   @Test

@@ -39,11 +39,7 @@ class ProtectedMigrationTest extends Deployment {
   @Order(1)
   void thePrimaryIsRefusedWhileCommitsOrWalWouldBeProtectedLess() {
     query(A, "SELECT pg_create_physical_replication_slot('archiver')");
-    assertObstacles(
-        survey(A),
-        "goes on alone",
-        "add wal_keep_size = 921600MB",
-        "add max_slot_wal_keep_size = -1");
+    assertObstacles(survey(A), "add wal_keep_size = 921600MB", "add max_slot_wal_keep_size = -1");
 
     hosts.run(
         A,

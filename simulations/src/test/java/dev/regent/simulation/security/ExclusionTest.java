@@ -79,7 +79,7 @@ class ExclusionTest {
 
   @Test
   void anExcludedStandbyDoesNotHoldUpTheRotation() throws Exception {
-    cluster.regent("set-mode", "--mode=protection").succeeded();
+    cluster.regent("witness-wal", "disable").succeeded();
     Connection stolen = logIn(A, NewMachines.address(B));
     Connection moved = logIn(A, ELSEWHERE);
 
@@ -94,7 +94,7 @@ class ExclusionTest {
 
   @Test
   void anExcludedWitnessGetsNoMoreWal() throws Exception {
-    cluster.regent("witness-wal", "enable").succeeded();
+
     Await.until(LIMIT, "the relay", () -> !relays().isEmpty());
     List<String> before = relays();
     List<Connection> sessions = List.of(logIn(A, ELSEWHERE), logIn(B, ELSEWHERE));

@@ -70,6 +70,8 @@ class WitnessOrdersTest extends OrderedSteps {
     cluster = closeLater(new NewMachines(directory));
     cluster.setUp("--database=demo");
     cluster.awaitRedundant();
+    cluster.regent("set-mode", "--mode=availability").succeeded();
+    cluster.regent("witness-wal", "disable").succeeded();
     String printed = cluster.regent("token", "create", "ann", "--role=admin").out();
     token = printed.lines().filter(line -> line.matches("\\w{32}")).findAny().orElseThrow();
   }

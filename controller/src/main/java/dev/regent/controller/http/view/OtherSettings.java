@@ -23,7 +23,7 @@ final class OtherSettings {
     List<String> differences = new ArrayList<>();
     ProtectionMode mode = voter.setup().database().mode();
     boolean ordered = replica.state().flatMap(DatabaseState::order).isPresent();
-    if (replica.mode(mode) != mode && !ordered) {
+    if (replica.mode(mode) != mode && !ordered && !voter.setup().database().hasDefaultMode()) {
       differences.add(
           ("%s: mode is %s in its file, but %s is in force; change it with regent set-mode"
                   + " --mode %2$s once the cluster is redundant")

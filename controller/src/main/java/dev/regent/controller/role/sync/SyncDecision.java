@@ -102,7 +102,7 @@ public final class SyncDecision {
    */
   private static Optional<RoleDecision> raiseWithWitness(RoleView view, WitnessView witness) {
     SyncSet target = new SyncSet(List.of(witness.node()), 1);
-    return view.state().sync().isAlone() && witness.canConfirm()
+    return view.state().sync().isAlone() && (witness.canConfirm() || witness.isAwaited())
         ? Optional.of(new RoleDecision.Propose(new LedgerEvent.SyncPlanned(target.rule(), target)))
         : Optional.empty();
   }

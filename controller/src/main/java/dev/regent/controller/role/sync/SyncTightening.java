@@ -39,9 +39,7 @@ final class SyncTightening {
    */
   static RoleDecision advance(
       RoleView view, SyncPlan plan, NodeReport primary, TimelineId timeline) {
-    boolean targetLost =
-        plan.target().members().stream().anyMatch(node -> SyncStandbys.isLost(view, node));
-    if (targetLost) {
+    if (isHopeless(view, plan)) {
       return new RoleDecision.Propose(
           new LedgerEvent.SyncSetChanged(view.state().sync(), SyncReason.STANDBY_LOST));
     }
@@ -53,6 +51,17 @@ final class SyncTightening {
             .filter(sync -> isPast(view, plan, new Mark(timeline, sync.x())))
             .isPresent();
     return confirmed ? completed(view, plan.target()) : new RoleDecision.Hold(Reason.STEADY);
+  }
+
+  /** A plan that awaits the witness is given up only for a standby that is ready sooner. */
+  private static boolean isHopeless(RoleView view, SyncPlan plan) {
+    List<NodeId> members = plan.target().members();
+    boolean isLost = members.stream().anyMatch(node -> SyncStandbys.isLost(view, node));
+    return WitnessView.of(view)
+        .filter(witness -> witness.isAwaited() && members.equals(List.of(witness.node())))
+        .map(witness ->
+            !witness.canConfirm() && !SyncStandbys.joining(view, view.serving()).isEmpty())
+        .orElse(isLost);
   }
 
   private static RoleDecision completed(RoleView view, SyncSet target) {

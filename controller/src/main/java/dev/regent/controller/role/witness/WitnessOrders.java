@@ -87,6 +87,7 @@ public final class WitnessOrders {
             .filter(_ -> relays(state, node) || fetches(state, node)),
         state.lastPromoted().filter(_ -> relays(state, node)),
         synchronous,
-        synchronous.isEmpty() ? successors : synchronous);
+        synchronous.isEmpty() ? successors : synchronous,
+        witness.formerWriter().filter(_ -> relays(state, node)));
   }
 }

@@ -7,6 +7,7 @@ import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.state.WitnessChange;
 import dev.regent.protocol.witness.RelayReport;
 import dev.regent.protocol.witness.StoreMark;
 import dev.regent.protocol.witness.WitnessWal;
@@ -54,6 +55,15 @@ public record WitnessView(RoleView view, WitnessWal witness) {
     return isWanted()
         && store().isPresent()
         && view.leaderMemory().health(node()).filter(StandbyHealth::isConfirming).isPresent();
+  }
+
+  /**
+   * Returns whether PostgreSQL should wait for the witness even before it can confirm. In
+   * protection mode, commits wait anyway while S is empty, and then end as soon as the relay has
+   * caught up (N8).
+   */
+  public boolean isAwaited() {
+    return isWanted() && WitnessChange.isAwaited(view.state(), witness);
   }
 
   /**

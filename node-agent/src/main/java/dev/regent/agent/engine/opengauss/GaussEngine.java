@@ -29,7 +29,8 @@ import java.util.function.LongSupplier;
 public final class GaussEngine implements ManagedEngine {
   private static final Duration STOP_LIMIT = Duration.ofMinutes(1);
 
-  private static final String NO_WITNESS_WAL = "a witness cannot keep the WAL of openGauss";
+  private static final String NO_WITNESS_WAL =
+      "a witness cannot keep the WAL of openGauss; run regent witness-wal disable";
   private final Warnings warnings = new Warnings();
   private final JobRunner jobs = new JobRunner();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();

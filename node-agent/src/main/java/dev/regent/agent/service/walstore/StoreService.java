@@ -2,6 +2,7 @@ package dev.regent.agent.service.walstore;
 
 import dev.regent.agent.engine.witness.core.StoreRules;
 import dev.regent.agent.engine.witness.store.StoreAdmission;
+import dev.regent.agent.engine.witness.store.StorePorts;
 import dev.regent.agent.engine.witness.store.StoreServer;
 import dev.regent.agent.engine.witness.store.WalStore;
 import dev.regent.agent.linux.process.Failure;
@@ -41,6 +42,7 @@ public final class StoreService implements Service, StoreServer.Access {
   private static final int STEPS_PER_VERIFICATION = 5;
   private final ServiceContext context;
   private final Optional<MemberTls> tls;
+  private final StorePorts ports;
   private final NodeSettings self;
   private final Path directory;
   private final StoreAdmission admission = new StoreAdmission();
@@ -51,9 +53,10 @@ public final class StoreService implements Service, StoreServer.Access {
 
   private record Running(FormationId formation, int port, WalStore store, StoreServer server) {}
 
-  public StoreService(ServiceContext context, Optional<MemberTls> tls) {
+  public StoreService(ServiceContext context, Optional<MemberTls> tls, StorePorts ports) {
     this.context = context;
     this.tls = tls;
+    this.ports = ports;
     this.self = context.settings().cluster().node(context.self()).orElseThrow();
     this.directory =
         Path.of(context.settings().local().stateDirectory(), database().name(), "witness-wal");
@@ -131,7 +134,7 @@ public final class StoreService implements Service, StoreServer.Access {
                   state.formation(),
                   plan.port(),
                   store,
-                  StoreServer.start(new Endpoint(self.host(), plan.port()), store, this)));
+                  ports.serve(new Endpoint(self.host(), plan.port()), store, this)));
     }
     running.get().store().checkSizes();
     if (++steps % STEPS_PER_VERIFICATION == 0) {
@@ -150,11 +153,6 @@ public final class StoreService implements Service, StoreServer.Access {
   @Override
   public DatabaseName database() {
     return context.database();
-  }
-
-  @Override
-  public Socket secure(Socket plain) throws IOException {
-    return tls.isPresent() ? tls.get().calledOn(plain) : plain;
   }
 
   @Override

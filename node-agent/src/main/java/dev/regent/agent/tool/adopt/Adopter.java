@@ -103,6 +103,9 @@ public final class Adopter implements Takeover {
       findings.addAll(StartCheck.ofMachine(server));
       findings.addAll(StartCheck.ofWatchdog(local.settings().local().watchdog(), settings));
     }
+    if (local.settings().withDefaultListenAddresses().contains(settings.database())) {
+      StartCheck.ofListenAddresses(facts.setting("listen_addresses")).ifPresent(findings::add);
+    }
     upgrade.ifPresent(planned -> findings.addAll(planned.findings(facts.major(), settings)));
     List<Adoption.Neighbour> others = adoption.neighbours();
     findings.addAll(TopologyCheck.findings(facts, others));
@@ -115,10 +118,10 @@ public final class Adopter implements Takeover {
 
   private List<Finding> ofPrimary(NodeTags tags) throws IOException {
     DatabaseSettings database = local.database();
-    boolean isModeChosen = !local.settings().withDefaultMode().contains(database.name());
+
     List<Finding> findings =
-        new ArrayList<>(
-            SynchronousCheck.ask(sql, facts).findings(database, settings.node(), isModeChosen));
+        new ArrayList<>(SynchronousCheck.ask(sql, facts).findings(database, settings.node()));
+    database.lackOfReserve().map(Finding::warning).ifPresent(findings::add);
     if (!tags.mayLead()) {
       findings.add(
           Finding.obstacle(

@@ -2,6 +2,7 @@ package dev.regent.agent.tool.adopt;
 
 import dev.regent.agent.engine.opengauss.GaussAdoption;
 import dev.regent.agent.guard.GuardFiles;
+import dev.regent.config.settings.DatabaseSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,8 @@ import java.util.Optional;
  * Takes over an openGauss server. The server's own files stay unchanged until {@code regent
  * resume}.
  */
-record GaussAdopter(GaussAdoption server, GuardFiles guard) implements Takeover {
+record GaussAdopter(GaussAdoption server, GuardFiles guard, DatabaseSettings database)
+    implements Takeover {
   @Override
   public List<Finding> survey() throws IOException {
     List<Finding> findings = new ArrayList<>();
@@ -24,6 +26,14 @@ record GaussAdopter(GaussAdoption server, GuardFiles guard) implements Takeover 
         Finding.warning(
                 "Regent was tested with a stand-in for openGauss, never with openGauss itself")
             .endedBy("try it on a copy first, see docs/moving/opengauss.md"));
+    if (database.witnessWal().isPresent()) {
+      findings.add(
+          Finding.obstacle("the default mode needs WAL on the witness, which openGauss cannot have")
+              .endedBy(
+                  "set mode = availability in cluster.conf to let the primary continue alone, or"
+                      + " witness-wal = no to let commits wait for the standby"));
+    }
+    database.lackOfReserve().map(Finding::warning).ifPresent(findings::add);
     server.obstacles().stream().map(Finding::obstacle).forEach(findings::add);
     findings.addAll(Adopter.managers(guard));
     return findings;

@@ -3,6 +3,7 @@ package dev.regent.agent.tool.adopt;
 import dev.regent.agent.engine.postgres.layout.PostgresSettings;
 import dev.regent.agent.engine.postgres.process.ProgramEnvironment;
 import dev.regent.agent.engine.postgres.sql.PlainSql;
+import dev.regent.agent.engine.sql.Quote;
 import dev.regent.agent.linux.files.PathControl;
 import dev.regent.config.settings.local.WatchdogSettings;
 import dev.regent.config.settings.parameters.ServerParameters;
@@ -10,8 +11,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Finds the options, environment variables and unit settings that a running server was started
@@ -120,5 +123,21 @@ final class StartCheck {
   private static List<Finding> lost(List<String> names, String what, String remedy) {
     String text = "Regent will start PostgreSQL without " + what + ": " + String.join(", ", names);
     return names.isEmpty() ? List.of() : List.of(Finding.warning(text).endedBy(remedy));
+  }
+
+  /** Refuses to let the default of listen-addresses open a server to further networks. */
+  static Optional<Finding> ofListenAddresses(String current) {
+    boolean isOpen =
+        Stream.of(current.split(",", -1))
+            .map(String::strip)
+            .anyMatch(List.of("*", "0.0.0.0", "::")::contains);
+    return Optional.of(
+            Finding.obstacle(
+                    "it listens only on '%s', and Regent would start it on all addresses"
+                        .formatted(Quote.forMessage(current)))
+                .endedBy(
+                    "set listen-addresses in regent.node.postgres: to that list, which must cover"
+                        + " this node's address and any VIP, or to \"*\""))
+        .filter(_ -> !isOpen);
   }
 }

@@ -62,19 +62,15 @@ record SynchronousCheck(String names, List<Sender> senders, Optional<Patroni> pa
         sql.rows(PATRONI).stream().findFirst().map(Patroni::of));
   }
 
-  /**
-   * Compares the primary with the configuration.
-   *
-   * @param isModeChosen whether the operator has written a mode into the configuration
-   */
-  List<Finding> findings(DatabaseSettings wanted, NodeId self, boolean isModeChosen) {
+  /** Compares the primary with the configuration. */
+  List<Finding> findings(DatabaseSettings wanted, NodeId self) {
     int eligible =
         (int)
             wanted.dataNodes().stream()
                 .filter(node -> !node.node().equals(self) && node.firstTags().mayConfirm())
                 .count();
     List<Finding> findings = new ArrayList<>();
-    ofMode(wanted.mode(), isModeChosen).ifPresent(findings::add);
+    ofMode(wanted.mode()).ifPresent(findings::add);
     if (wanted.mode().isSynchronous()) {
       ofCount(wanted.confirmations(), eligible).ifPresent(findings::add);
     } else {
@@ -96,7 +92,7 @@ record SynchronousCheck(String names, List<Sender> senders, Optional<Patroni> pa
     return patroni.filter(Patroni::isSynchronous).isPresent();
   }
 
-  private Optional<Finding> ofMode(ProtectionMode mode, boolean isChosen) {
+  private Optional<Finding> ofMode(ProtectionMode mode) {
     if (isPatronis()) {
       return patroni.flatMap(its -> ofPatronisMode(its, mode));
     }
@@ -109,14 +105,9 @@ record SynchronousCheck(String names, List<Sender> senders, Optional<Patroni> pa
           Finding.obstacle(now + ", and in performance mode they would not")
               .endedBy("set mode = protection in cluster.conf; regent set-mode changes it later"));
     }
-    String text = now + "; in availability mode, the primary goes on alone when none is left";
     return Optional.of(
-        isChosen
-            ? Finding.changes(text)
-            : Finding.obstacle(text)
-                .endedBy(
-                    "set mode = protection in cluster.conf to keep waiting, or mode ="
-                        + " availability to accept that"));
+        Finding.changes(
+            now + "; in availability mode, the primary goes on alone when none is left"));
   }
 
   private static Optional<Finding> ofPatronisMode(Patroni its, ProtectionMode mode) {

@@ -26,7 +26,8 @@ public sealed interface Takeover permits Adopter, GaussAdopter {
         if (upgrade.isPresent()) {
           throw new IOException("Regent cannot upgrade openGauss; omit --upgrade-to");
         }
-        yield new GaussAdopter(new GaussAdoption(local.engine()), new GuardFiles(local.guard()));
+        yield new GaussAdopter(
+            new GaussAdoption(local.engine()), new GuardFiles(local.guard()), local.database());
       }
     };
   }

@@ -34,6 +34,7 @@ import dev.regent.controller.ledger.Genesis;
 import dev.regent.controller.ledger.SoleVoter;
 import dev.regent.protocol.Incarnation;
 import dev.regent.protocol.ProfileName;
+import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.TimelineId;
@@ -207,11 +208,14 @@ public final class RestoredOrigin implements Origin, AutoCloseable {
             settings.local().self(),
             new Incarnation(new SecureRandom().nextLong()),
             MachineIdentity.of(settings.local()));
+    ProtectionMode mode = record.map(ClusterRecord::mode).orElse(database.mode());
     return Genesis.of(
         List.of(self),
         settings.settingsHash(),
-        record.map(ClusterRecord::mode).orElse(database.mode()),
-        settings.cluster().lease().ttl());
+        new Genesis.Terms(
+            mode,
+            database.witnessWal().filter(_ -> mode.isSynchronous()),
+            settings.cluster().lease().ttl()));
   }
 
   private List<LedgerEvent> events(LoadResult.Loaded settings, DatabaseSettings database)

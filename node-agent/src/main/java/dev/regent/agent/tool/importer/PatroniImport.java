@@ -74,7 +74,9 @@ public final class PatroniImport {
         PatroniReplication.of(dcs, (int) able, Protections.requiredByParameters(members));
     Protections.requireStandbys(replication, members);
     Protections.requireSites(replication, members.getFirst().file());
-    return replication;
+    boolean hasStandby =
+        members.stream().filter(member -> member.restrictions().mayConfirm()).count() > 1;
+    return hasStandby ? replication.orDefault(dcs) : replication;
   }
 
   private static String scope(List<PatroniFile> files) throws Unreadable {

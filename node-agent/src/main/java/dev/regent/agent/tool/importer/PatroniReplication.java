@@ -31,6 +31,7 @@ record PatroniReplication(
   static final String CROSS_SITE = PatroniFile.DCS + ".synchronous_cross_site";
 
   private static final long START_TIMEOUT_SECONDS = 300;
+  private static final String MODE = "synchronous_mode";
   private static final String COUNT = "synchronous_node_count";
 
   /**
@@ -42,7 +43,7 @@ record PatroniReplication(
   static PatroniReplication of(YamlValue dcs, int members, int byParameters) {
     Keys keys = new Keys(dcs, new ArrayList<>());
     boolean synchronous =
-        keys.read("synchronous_mode", PatroniValues::parseSynchronousMode, "off")
+        keys.read(MODE, PatroniValues::parseSynchronousMode, "off")
             .filter(mode -> mode != SynchronousMode.OFF)
             .isPresent();
     boolean strict =
@@ -67,6 +68,23 @@ record PatroniReplication(
     Duration restartFirst = mode.isSynchronous() ? Duration.ZERO : startTimeout(keys);
     return new PatroniReplication(
         mode, confirmations, maxLag, restartFirst, synchronous && usesSites(keys), keys.fates);
+  }
+
+  /**
+   * Returns Regent's default mode in place of the asynchronous replication that Patroni uses if its
+   * files do not choose a mode.
+   */
+  PatroniReplication orDefault(YamlValue dcs) {
+    if (mode.isSynchronous() || dcs.get(MODE).text().isPresent()) {
+      return this;
+    }
+    Keys keys = new Keys(dcs, new ArrayList<>(fates));
+    keys.note(
+        MODE,
+        "It is not set, so the cluster gets Regent's default, protection mode. To stay"
+            + " asynchronous, set it to false and import again.");
+    return new PatroniReplication(
+        ProtectionMode.PROTECTION, 1, maxLag, Duration.ZERO, usesSites, keys.fates);
   }
 
   private static Duration startTimeout(Keys keys) {

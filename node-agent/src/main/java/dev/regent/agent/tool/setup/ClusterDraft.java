@@ -126,9 +126,6 @@ record ClusterDraft(DatabaseName database, Optional<String> vip, List<ClusterMac
           name = %s
           voters = [%s]
 
-          # A commit is acknowledged when the standby has it on disk, too; alone when that is lost.
-          mode = availability
-
           # At the very first start the one of the highest priority becomes the primary.
           data-nodes = [
     %s

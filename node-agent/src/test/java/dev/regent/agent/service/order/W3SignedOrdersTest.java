@@ -61,7 +61,9 @@ class W3SignedOrdersTest {
           List.of(new DataNodeSettings(A, new Endpoint("10.0.0.1", 5432), 100)),
           Optional.empty(),
           Profile.DEFAULT.roles(),
-          Optional.empty());
+          Optional.empty(),
+          Optional.empty(),
+          false);
   private static final DatabaseState FORMED =
       Genesis.of(
               List.of(new Voter(A, new Incarnation(1), "machine")),

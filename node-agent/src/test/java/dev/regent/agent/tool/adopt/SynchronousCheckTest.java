@@ -34,7 +34,7 @@ class SynchronousCheckTest {
           """
           ''             | mode = performance                   | ''
           ANY 1 (b, c)   | mode = protection                    | ''
-          ANY 1 (b, c)   | ''                                   | OBSTACLE .* goes on alone .*
+          ANY 1 (b, c)   | ''                                   | ''
           ANY 1 (b, c)   | mode = availability                  | CHANGES .* goes on alone .*
           *              | mode = performance                   | OBSTACLE .* would not .*
           any 2(b,"C")   | mode = protection                    | OBSTACLE .* confirmations = 2 .*
@@ -121,7 +121,7 @@ class SynchronousCheckTest {
     var loaded =
         (LoadResult.Loaded) ConfigLoader.load(Files.writeString(directory.resolve("a.conf"), text));
     DatabaseSettings database = loaded.cluster().databases().getFirst();
-    return check.findings(database, new NodeId("a"), loaded.withDefaultMode().isEmpty()).stream()
+    return check.findings(database, new NodeId("a")).stream()
         .map(one -> "%s %s %s".formatted(one.kind(), one.text(), one.command().orElse("")))
         .collect(Collectors.joining("\n"));
   }

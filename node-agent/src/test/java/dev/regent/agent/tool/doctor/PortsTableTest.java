@@ -125,7 +125,7 @@ class PortsTableTest {
     | Commands and status over TLS in a secured cluster; joining during `regent setup` |
     | %d/tcp | None | Joining machines \
     | Open only while `regent invite` or `regent security enable` is waiting |
-    | %d/tcp | `witness-wal enable --port` | Data nodes | Open only on a witness that keeps WAL |
+    | %d/tcp | `witness-wal-port` | Data nodes | WAL for the witness; open only there |
     """
         .formatted(
             node.clusterEndpoint().port(),

@@ -73,14 +73,21 @@ class ImportProtectionTest {
 
   @ParameterizedTest
   @CsvSource({
-    "'', 300",
-    "primary_start_timeout: 10, 10",
-    "master_start_timeout: 0, 0",
+    "synchronous_mode: off, 300",
+    "'synchronous_mode: off, primary_start_timeout: 10', 10",
+    "'synchronous_mode: off, master_start_timeout: 0', 0",
     "synchronous_mode: on, 0"
   })
   void aCrashedAsynchronousPrimaryGetsTimeToRestart(String dcs, int seconds) throws Exception {
     assertThat(imported(dcs, "", "").database().timings().restartFirst())
         .isEqualTo(Duration.ofSeconds(seconds));
+  }
+
+  @Test
+  void filesThatChooseNoModeGetTheDefault() throws Exception {
+    assertThat(imported("", "", "").database().mode()).isEqualTo(ProtectionMode.PROTECTION);
+    assertThat(imported("synchronous_mode: off", "", "").database().mode())
+        .isEqualTo(ProtectionMode.PERFORMANCE);
   }
 
   @Test

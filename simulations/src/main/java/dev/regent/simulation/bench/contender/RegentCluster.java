@@ -46,7 +46,7 @@ public final class RegentCluster implements Contender {
         };
     return switch (mode) {
       case SYNC -> ClusterPlan.Terms.usual(profile);
-      case ASYNC -> new ClusterPlan.Terms(profile, ProtectionMode.PERFORMANCE, 1, List.of());
+      case ASYNC -> new ClusterPlan.Terms(profile, ProtectionMode.PERFORMANCE, 1, List.of(), false);
     };
   }
 

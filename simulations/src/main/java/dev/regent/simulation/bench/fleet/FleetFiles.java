@@ -53,6 +53,7 @@ record FleetFiles(int databases, Addresses addresses) {
         {
           name = db%d
           voters = [ a, b, w ]
+          mode = availability
           data-nodes = [ { node = a, port = %d, priority = 200 }, { node = b, port = %d } ]
         }
     """

@@ -2,6 +2,7 @@ package dev.regent.simulation.drill.fault;
 
 import dev.regent.controller.voter.Effect;
 import dev.regent.simulation.drill.Fault;
+import dev.regent.simulation.harness.cluster.LocalCluster;
 import dev.regent.simulation.harness.cluster.ManagedCluster;
 import dev.regent.simulation.harness.control.ClusterStatus;
 import dev.regent.simulation.harness.control.CommandAnswer;
@@ -36,7 +37,11 @@ final class StandbyThenPrimary implements Fault {
 
   @Override
   public Ready prepare(Scene scene) {
-    ask(scene, "enable-witness-wal", Map.of("node", scene.witness().name()));
+    boolean isEnabled =
+        scene.cluster() instanceof LocalCluster cluster && cluster.plan().terms().witnessWal();
+    if (!isEnabled) {
+      ask(scene, "enable-witness-wal", Map.of("node", scene.witness().name()));
+    }
     awaitWitness(scene, "state = 'streaming' AND backend_start < now() - interval '2 s'");
     return new Ready() {
       @Override
@@ -64,7 +69,9 @@ final class StandbyThenPrimary implements Fault {
         } finally {
           scene.cluster().control(scene.primary().node()).release();
         }
-        ask(scene, "disable-witness-wal", Map.of());
+        if (!isEnabled) {
+          ask(scene, "disable-witness-wal", Map.of());
+        }
       }
     };
   }

@@ -1,6 +1,7 @@
 package dev.regent.simulation.harness.cluster;
 
 import dev.regent.agent.keeper.PermitFile;
+import dev.regent.protocol.ProtectionMode;
 import dev.regent.simulation.harness.os.CannotStart;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -227,7 +228,19 @@ public final class ClusterFiles {
             copies,
             plan.terms().mode().name().toLowerCase(Locale.ROOT),
             plan.terms().confirmations(),
-            plan.vip().map(ClusterFiles::vip).orElse(""));
+            witnessWal() + plan.vip().map(ClusterFiles::vip).orElse(""));
+  }
+
+  /** Writes the keys only where they matter, because older releases do not know them. */
+  private String witnessWal() {
+    if (plan.terms().mode() != ProtectionMode.PROTECTION) {
+      return "";
+    }
+    return plan.nodes().stream()
+        .filter(node -> node.witness() && plan.terms().witnessWal())
+        .findFirst()
+        .map(node -> "      witness-wal-port = %d%n".formatted(node.ports().postgres()))
+        .orElse("      witness-wal = no\n");
   }
 
   private static String address(NodePlan node) {

@@ -51,16 +51,26 @@ public record ClusterPlan(
    * @param confirmations the number of synchronous standbys
    * @param priorities the priorities of the data nodes, in order; a node without one has the
    *     default
+   * @param witnessWal whether the witness keeps WAL in protection mode
    */
   public record Terms(
-      Profile profile, ProtectionMode mode, int confirmations, List<Integer> priorities) {
+      Profile profile,
+      ProtectionMode mode,
+      int confirmations,
+      List<Integer> priorities,
+      boolean witnessWal) {
     public Terms {
       priorities = List.copyOf(priorities);
     }
 
-    /** Returns the default replication mode with one synchronous standby. */
+    /** Returns what a new installation has. */
+    public static Terms installed(Profile profile) {
+      return new Terms(profile, ProtectionMode.PROTECTION, 1, List.of(), true);
+    }
+
+    /** Returns availability mode with one synchronous standby. */
     public static Terms usual(Profile profile) {
-      return new Terms(profile, ProtectionMode.AVAILABILITY, 1, List.of());
+      return new Terms(profile, ProtectionMode.AVAILABILITY, 1, List.of(), false);
     }
   }
 

@@ -7,7 +7,8 @@ import java.util.Optional;
 /**
  * One node of a cluster on this machine.
  *
- * @param ports the node's ports; a witness does not use the PostgreSQL port
+ * @param ports the node's ports; a witness has its WAL store on the port that a data node gives to
+ *     PostgreSQL
  * @param network the network namespace of its processes, or empty for this machine's own
  */
 public record NodePlan(

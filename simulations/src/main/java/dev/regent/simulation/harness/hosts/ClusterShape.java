@@ -70,7 +70,11 @@ public record ClusterShape(
         settings.witnesses(),
         settings.spares(),
         new ClusterPlan.Terms(
-            settings.profile(), settings.mode(), settings.confirmations(), settings.priorities()),
+            settings.profile(),
+            settings.mode(),
+            settings.confirmations(),
+            settings.priorities(),
+            false),
         Disk.SHARED,
         new Zones(new TreeMap<>(settings.zones()), false));
   }

@@ -48,7 +48,7 @@ public final class ChangeTrial {
         usual.dataNodes(),
         usual.witnesses(),
         List.of(new NodeId("c"), new NodeId("d")),
-        new ClusterPlan.Terms(profile, ProtectionMode.PERFORMANCE, 1, List.of()),
+        new ClusterPlan.Terms(profile, ProtectionMode.PERFORMANCE, 1, List.of(), false),
         ClusterShape.Disk.SHARED,
         ClusterShape.Zones.NONE);
   }

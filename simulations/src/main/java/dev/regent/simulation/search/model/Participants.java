@@ -54,7 +54,9 @@ public final class Participants {
               .toList(),
           Optional.empty(),
           new RoleTimings(LONG, LONG, LONG, Duration.ZERO, LONG),
-          Optional.empty());
+          Optional.empty(),
+          Optional.empty(),
+          false);
 
   private Participants() {}
 

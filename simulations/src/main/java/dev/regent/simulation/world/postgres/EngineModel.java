@@ -313,12 +313,12 @@ public final class EngineModel {
           SyncRule rule = job.rule();
           SimDirectory directory = postgres.directory().orElseThrow();
           directory.names = rule;
-          directory.open |= job.opens();
           directory.byHandFrom = Optional.empty();
           boolean tightens = rule.required() > 0;
           // Only the checkpointer can turn synchronous commits on, and it may be busy with a
           // checkpoint.
           boolean needsCheckpoint = tightens && server.commits().isAsynchronous();
+          directory.open |= job.opens() && !needsCheckpoint;
           Runnable prove =
               needsCheckpoint
                   ? () -> step.through(LongStep.CHECKPOINT, steps(), () -> inForce(job, step))
@@ -334,6 +334,7 @@ public final class EngineModel {
         (server, step) -> {
           server.settle(job.rule());
           server.touch();
+          postgres.directory().orElseThrow().open |= job.opens();
           if (job.rule().required() == 0) {
             server.changeCommits(Commits::clearFlag);
           }

@@ -105,7 +105,6 @@ public final class SimRelay {
         .filter(server -> server.answers() && server.phase() == SimPostmaster.Phase.PRIMARY)
         .filter(
             server -> server.wal().timeline().equals(order.get().relay().orElseThrow().timeline()))
-        .filter(_ -> StoreRules.mayRelay(order.get(), home.isOpenPrimary()))
         .ifPresent(this::tend);
     home.sim().agenda().after(Nanos.of(StandbyWatch.INTERVAL), daemon, () -> tick(own));
   }

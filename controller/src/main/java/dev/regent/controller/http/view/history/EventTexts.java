@@ -328,7 +328,7 @@ final class EventTexts {
 
   private static String sync(SyncSet sync) {
     return sync.isAlone()
-        ? "commits do not wait for a standby"
+        ? "no standby is synchronous"
         : "each write is confirmed by %d of %s"
             .formatted(sync.confirmations(), Words.list(sync.members()));
   }

@@ -34,7 +34,10 @@ public final class WitnessWalCommand extends DatabaseCommand {
       Pattern.compile("(?i)(\\d{1,7}(?:\\.\\d{1,3})?) ?([MGT])(?:i?B)?");
   private static final Option MAX_SIZE =
       Option.value(
-          "--max-size", "SIZE", "Keep at most this much WAL, such as 512MB. The default is 4GB.");
+          "--max-size",
+          "SIZE",
+          "Keep at most this much WAL, such as 20GB. By default, the witness's free space is"
+              + " the limit.");
   private static final Option PORT =
       Option.value("--port", "PORT", "Use this TCP port on the witness. The default is 7483.");
   private static final Option NODE =

@@ -2,7 +2,6 @@ package dev.regent.agent.cli.command.setup;
 
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.Terminal;
-import dev.regent.agent.cli.command.change.WitnessWalCommand;
 import dev.regent.agent.cli.command.settings.SuggestSettings;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.Option;
@@ -17,13 +16,12 @@ import java.util.Optional;
 /** Starts a node whose files {@code regent setup} has written. Methods return the exit code. */
 record FirstStart(MachineService service, SetupFiles files, Terminal terminal) {
   static final Option WITNESS_WAL =
-      Option.flag(
-          "--witness-wal", "Also run regent witness-wal enable. Used on the first machine only.");
+      Option.flag("--witness-wal", "Let the witness keep WAL. This is the default.");
 
   /**
    * Starts the daemon of the first machine. It then applies the PostgreSQL settings that {@code
    * regent settings suggest} proposes, unless the cluster was restored from a backup. If the
-   * operator asked for them, it also enables the pooler and the storage of WAL on the witness.
+   * operator asked for the pooler, it also enables that.
    */
   int startFirst(Optional<FirstPooler> pooler, Arguments arguments) throws IOException {
     int code = start();
@@ -33,9 +31,7 @@ record FirstStart(MachineService service, SetupFiles files, Terminal terminal) {
     if (!arguments.has(FromBackup.FLAG.name())) {
       applySuggestions();
     }
-    return Math.max(
-        pooler.map(one -> one.enable(service.hasSystemd(), files.node(), terminal)).orElse(code),
-        offerWitnessWal(arguments));
+    return pooler.map(one -> one.enable(service.hasSystemd(), files.node(), terminal)).orElse(code);
   }
 
   /**
@@ -58,18 +54,6 @@ record FirstStart(MachineService service, SetupFiles files, Terminal terminal) {
         " Check the cluster with regent status, and admit clients with regent hba "
             + "edit.\nTo open the live page, run regent ui.",
         terminal);
-  }
-
-  private int offerWitnessWal(Arguments arguments) {
-    if (arguments.has(WITNESS_WAL.name()) && service.hasSystemd()) {
-      return WitnessWalCommand.enable().run(List.of("--config=" + files.node()), terminal);
-    }
-    terminal
-        .out()
-        .println(
-            "To keep commits on two machines while the standby is away, run regent "
-                + "witness-wal enable.");
-    return ExitCodes.OK;
   }
 
   /**

@@ -145,14 +145,15 @@ public final class SyncControl {
     ConfigFiles config = server.config();
     config.writeDynamic(config.dynamic().withSync(ConfigFiles.standbyNames(rule)));
     config.writeStandbySlots(Versions.of(server.layout()), awaitedByConsumers(rule));
-    if (job.opens()) {
-      open.run();
-      relax(rule);
-    } else if (lessAsked) {
-      server.reload();
+    if (lessAsked) {
+      JobRunner.Step reload = job.opens() ? open : server::reload;
+      reload.run();
       relax(rule);
     } else {
       tighten(rule);
+      if (job.opens()) {
+        open.run();
+      }
     }
     flagIsSet = rule.required() > 0;
     proven = Optional.of(rule);

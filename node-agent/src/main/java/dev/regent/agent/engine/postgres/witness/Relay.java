@@ -8,7 +8,6 @@ import dev.regent.agent.engine.postgres.sql.SqlSession;
 import dev.regent.agent.engine.sql.Sql;
 import dev.regent.agent.engine.witness.core.Stall;
 import dev.regent.agent.engine.witness.core.StandbyWatch;
-import dev.regent.agent.engine.witness.core.StoreRules;
 import dev.regent.agent.engine.witness.store.StoreClient;
 import dev.regent.controller.task.EssentialThreads;
 import dev.regent.controller.task.Periodic;
@@ -24,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -50,17 +50,20 @@ final class Relay implements AutoCloseable {
   private final WitnessLink link;
   private final RelayMeter meter = new RelayMeter();
   private final RelayWarning warning;
+  private final AtomicReference<Optional<StoreClient>> prepared;
   private volatile WitnessOrder order;
   private volatile StandbyWatch standbys;
   private volatile Optional<StoreMark> stored = Optional.empty();
   private volatile Optional<StoreClient> connection = Optional.empty();
-  private volatile Optional<Boolean> waitsForReplay = Optional.empty();
+  private volatile boolean waitsForReplay;
   private volatile Optional<Lsn> start = Optional.empty();
   private volatile boolean isClosed;
   private Optional<Stall> stall = Optional.empty();
   private long workedAt;
 
-  private Relay(ServerContext server, WitnessLink link, WitnessOrder order) {
+  private Relay(
+      ServerContext server, WitnessLink link, WitnessOrder order, Optional<StoreClient> prepared) {
+    this.prepared = new AtomicReference<>(prepared);
     this.server = server;
     this.link = link;
     this.order = order;
@@ -69,8 +72,10 @@ final class Relay implements AutoCloseable {
     this.standbys = StandbyWatch.since(new MonotonicTime(workedAt));
   }
 
-  static Relay start(ServerContext server, WitnessLink link, WitnessOrder order) {
-    Relay relay = new Relay(server, link, order);
+  /** Starts the relay, which first uses the {@code prepared} connection if there is one. */
+  static Relay start(
+      ServerContext server, WitnessLink link, WitnessOrder order, Optional<StoreClient> prepared) {
+    Relay relay = new Relay(server, link, order, prepared);
     relay.repeat("wal-relay", relay::stream);
     relay.repeat("wal-relay-watch", relay::watch);
     return relay;
@@ -155,24 +160,22 @@ final class Relay implements AutoCloseable {
                         Thread.currentThread().interrupt();
                         return Duration.ZERO;
                       }
-                      return StoreRules.mayRelay(order, server.config().isOpen())
-                          ? attempt.get()
-                          : RETRY;
+                      return attempt.get();
                     }))
         .start();
   }
 
   private Duration stream() {
-    if (waitsForReplay.orElse(true)) {
+    if (waitsForReplay) {
       warning.failing(
-          waitsForReplay.map(_ ->
+          Optional.of(
               "synchronous_commit is remote_apply for the server, a role or a database, "
                   + "and a witness replays nothing; use on instead"));
       return RETRY;
     }
     Optional<Stall> earlier = stall;
     stall = Optional.empty();
-    try (StoreClient store = link.connect(order)) {
+    try (StoreClient store = connect()) {
       meter.connected(server.waits().now());
       connection = Optional.of(store);
       if (!isClosed) {
@@ -190,6 +193,11 @@ final class Relay implements AutoCloseable {
       stored = Optional.empty();
       link.changed();
     }
+  }
+
+  private StoreClient connect() throws IOException {
+    Optional<StoreClient> ready = prepared.getAndSet(Optional.empty());
+    return ready.isPresent() ? ready.get() : link.connect(order);
   }
 
   private Duration retryAfter(Exception failed) {
@@ -235,9 +243,9 @@ final class Relay implements AutoCloseable {
       readPositions(session);
     }
     if (step % PATIENCE.dividedBy(StandbyWatch.INTERVAL) == 0) {
-      waitsForReplay = Optional.of(session.isTrue(REMOTE_APPLY));
+      waitsForReplay = session.isTrue(REMOTE_APPLY);
     }
-    if (waitsForReplay.orElse(false) || server.waits().passed(meter.activeAt(), STUCK)) {
+    if (waitsForReplay || server.waits().passed(meter.activeAt(), STUCK)) {
       disconnect();
     }
     if (stored.isPresent() && meter.needsSamples() && !isWaiting && server.config().isOpen()) {
@@ -274,13 +282,7 @@ final class Relay implements AutoCloseable {
   }
 
   private void disconnect() {
-    connection.ifPresent(store -> {
-      try {
-        store.close();
-      } catch (IOException failed) {
-        LOG.warn("Could not close the connection to the witness: {}", failed.getMessage());
-      }
-    });
+    connection.ifPresent(WitnessLink::disconnect);
   }
 
   @Override
@@ -288,5 +290,6 @@ final class Relay implements AutoCloseable {
     warning.close();
     isClosed = true;
     disconnect();
+    prepared.getAndSet(Optional.empty()).ifPresent(WitnessLink::disconnect);
   }
 }

@@ -188,7 +188,8 @@ final class RelayConnection {
   private Optional<Target> resume(Contents found, StoreKeys keys) throws IOException {
     StoreId id = found.extent().id();
     Optional<WalPosition> from =
-        StoreRules.resumeAt(found.extent(), relay.order(), lineage, segmentStart(relay.needed()));
+        StoreRules.resumeAt(found.extent(), relay.order(), lineage, segmentStart(relay.needed()))
+            .filter(next -> !isOvertaken(next, oldestNeeded));
     Optional<WalCipher> cipher = from.isPresent() ? keys.find(found) : Optional.empty();
     hasFormerKey = keys.current(id).history(found).isEmpty();
     if (cipher.isEmpty() || needsNewKey()) {
@@ -215,9 +216,12 @@ final class RelayConnection {
    * that the standbys already have.
    */
   private boolean needsNewStore(WalPosition flushed) {
-    return needsNewKey()
-        || (relay.order().counted().isEmpty()
-            && segmentStart(relay.needed()).bytesSince(flushed.lsn()) > OVERTAKEN_BYTES);
+    return needsNewKey() || isOvertaken(flushed, relay.needed());
+  }
+
+  private boolean isOvertaken(WalPosition flushed, Lsn needed) {
+    return relay.order().counted().isEmpty()
+        && segmentStart(needed).bytesSince(flushed.lsn()) > OVERTAKEN_BYTES;
   }
 
   /**

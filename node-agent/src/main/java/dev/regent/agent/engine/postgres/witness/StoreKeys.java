@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.regent.agent.engine.postgres.server.ControlFile;
 import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.witness.store.Contents;
+import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.witness.StoreId;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -34,6 +35,19 @@ final class StoreKeys {
 
   WalCipher current(StoreId store) throws IOException {
     return new WalCipher(master(server.settings().secrets().superuser()), store);
+  }
+
+  /** Derives the key and loads the ciphers in advance, if this node has a data directory. */
+  void prepare() throws IOException {
+    String password = server.settings().secrets().superuser();
+    if (!isDerived(password)
+        && ControlFile.systemIdOf(server.files(), server.layout().data()).isPresent()) {
+      current(new StoreId(0)).prepareFor(WalPosition.NONE);
+    }
+  }
+
+  private synchronized boolean isDerived(String password) {
+    return derived.containsKey(password);
   }
 
   /** Finds the key of a store, which may be from before or after a rotation. */

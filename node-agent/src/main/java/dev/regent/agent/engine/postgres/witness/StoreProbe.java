@@ -13,11 +13,12 @@ import java.util.Optional;
 
 /**
  * Checks that a standby can reach the witness's WAL store, so that a firewall is noticed before a
- * failover.
+ * failover. It also has a connection and the key ready, because commits wait for them when this
+ * node is promoted.
  */
 final class StoreProbe implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(3);
-  private static final int STEPS_WHILE_REACHABLE = 20;
+
   private final Warnings warnings;
   private final WitnessLink link;
   private final WitnessOrder order;
@@ -26,7 +27,8 @@ final class StoreProbe implements AutoCloseable {
 
   // The first probe is delayed by one INTERVAL, so that it does not run in the middle of the role
   // change that made this node a standby.
-  private int stepsLeft = 1;
+  private boolean isFirst = true;
+  private Optional<StoreClient> idle = Optional.empty();
 
   private StoreProbe(Warnings warnings, WitnessLink link, WitnessOrder order) {
     this.warnings = warnings;
@@ -47,20 +49,45 @@ final class StoreProbe implements AutoCloseable {
   private void step() {
     if (isClosed) {
       Thread.currentThread().interrupt();
-    } else if (--stepsLeft < 0) {
-      try (StoreClient store = link.connect(order)) {
-        store.ping();
-        failures = 0;
-        stepsLeft = STEPS_WHILE_REACHABLE;
-        warn(Optional.empty());
-      } catch (IOException failed) {
-        if (++failures > 1) {
-          warn(
-              Optional.of(
-                  "this node could not fetch WAL from the witness %s: %s"
-                      .formatted(order.plan().node(), Failure.describe(failed))));
-        }
+    } else if (isFirst) {
+      isFirst = false;
+    } else {
+      check();
+    }
+  }
+
+  private void check() {
+    Optional<StoreClient> store = takeConnection();
+    try {
+      store = Optional.of(store.isPresent() ? store.get() : link.connect(order));
+      store.get().ping();
+      keep(store.get());
+      failures = 0;
+      warn(Optional.empty());
+      link.keys().prepare();
+    } catch (IOException failed) {
+      store.ifPresent(WitnessLink::disconnect);
+      if (++failures > 1) {
+        warn(
+            Optional.of(
+                "this node could not fetch WAL from the witness %s: %s"
+                    .formatted(order.plan().node(), Failure.describe(failed))));
       }
+    }
+  }
+
+  /** Hands over the connection that answered the last probe, unless a probe is using it. */
+  synchronized Optional<StoreClient> takeConnection() {
+    Optional<StoreClient> taken = idle;
+    idle = Optional.empty();
+    return taken;
+  }
+
+  private synchronized void keep(StoreClient store) {
+    if (isClosed) {
+      WitnessLink.disconnect(store);
+    } else {
+      idle = Optional.of(store);
     }
   }
 
@@ -74,5 +101,6 @@ final class StoreProbe implements AutoCloseable {
   public synchronized void close() {
     warn(Optional.empty());
     isClosed = true;
+    takeConnection().ifPresent(WitnessLink::disconnect);
   }
 }

@@ -14,6 +14,8 @@ import dev.regent.protocol.witness.WitnessPlan;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Connects a data node to a witness that keeps WAL. A primary sends its WAL to the witness's WAL
@@ -21,6 +23,8 @@ import java.util.function.Predicate;
  * nothing until the coordinator's Instruction names such a witness in a {@link WitnessOrder}.
  */
 public final class WitnessLink {
+  private static final Logger LOG = LoggerFactory.getLogger(WitnessLink.class);
+
   private final ServerContext server;
   private final Runnable changed;
   private final StoreKeys keys;
@@ -59,6 +63,10 @@ public final class WitnessLink {
     Optional<WitnessOrder> order = told.filter(one -> isAllowed.test(one.plan()));
     Optional<WitnessOrder> relaying = order.filter(one -> one.relay().isPresent());
     server.peers().relayTo(relaying.map(one -> one.plan().node()));
+    Optional<StoreClient> prepared =
+        probe
+            .filter(one -> relaying.map(WitnessOrder::endpoint).equals(Optional.of(one.endpoint())))
+            .flatMap(StoreProbe::takeConnection);
     Optional<WitnessOrder> probing = order.filter(_ -> relaying.isEmpty());
     if (!probing.map(WitnessOrder::endpoint).equals(probe.map(StoreProbe::endpoint))) {
       probe.ifPresent(StoreProbe::close);
@@ -66,7 +74,7 @@ public final class WitnessLink {
     }
     if (relay.isEmpty() || relaying.isEmpty() || !relay.get().follow(relaying.get())) {
       relay.ifPresent(Relay::close);
-      relay = relaying.map(one -> Relay.start(server, this, one));
+      relay = relaying.map(one -> Relay.start(server, this, one, prepared));
     }
   }
 
@@ -97,6 +105,14 @@ public final class WitnessLink {
             tls.map(own -> own.socketsTo(order.plan().node())));
     tls.ifPresent(own -> own.watch(client, order.plan().node()));
     return client;
+  }
+
+  static void disconnect(StoreClient client) {
+    try {
+      client.close();
+    } catch (IOException failed) {
+      LOG.warn("Could not close the connection to the witness: {}", failed.getMessage());
+    }
   }
 
   StoreKeys keys() {

@@ -33,20 +33,9 @@ public final class StoreRules {
   }
 
   /**
-   * Returns whether the relay may run. Normally it does not run until the new primary admits
-   * clients, so that it does not delay a promotion. It runs earlier if the synchronous set has a
-   * member. The primary then admits clients only after the synchronous set has confirmed its WAL up
-   * to the end of recovery (R6), and the witness may have to confirm that WAL in place of a
-   * standby.
-   */
-  public static boolean mayRelay(WitnessOrder order, boolean admitsClients) {
-    return admitsClients || order.counted().isPresent() || !order.synchronous().isEmpty();
-  }
-
-  /**
    * Returns where the relay continues the store, or nothing if it must begin a new one. A store
    * that was written under an earlier fencing token is continued only if it is in the synchronous
-   * set (N11).
+   * set, or if the ledger names that token as this primary's predecessor (N11).
    *
    * @param needed the position before which no standby needs the store
    */
@@ -54,6 +43,7 @@ public final class StoreRules {
       Extent store, WitnessOrder order, Lineage lineage, Lsn needed) {
     boolean isOurs =
         store.writer().equals(order.relay().orElseThrow().token())
+            || order.formerWriter().equals(Optional.of(store.writer()))
             || order.counted().filter(mark -> mark.id().equals(store.id())).isPresent();
     return lineage
         .clip(store.end())

@@ -1,7 +1,6 @@
 package dev.regent.agent.engine.witness.store;
 
 import dev.regent.agent.linux.process.Failure;
-import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.Token;
 import java.io.BufferedInputStream;
@@ -40,12 +39,7 @@ final class StoreSession {
    * reported to it.
    */
   void serve() throws IOException {
-    DatabaseName database = access.database();
     try {
-      if (in.readInt() != StoreWire.GREETING || !in.readUTF().equals(database.name())) {
-        throw new IOException(
-            "this port keeps the WAL of %s; choose another with --port".formatted(database));
-      }
       for (int letter = in.read(); letter >= 0; letter = in.read()) {
         handle(StoreWire.Request.of(letter));
       }

@@ -4,6 +4,7 @@ import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.postgres.TestCluster;
 import dev.regent.agent.engine.postgres.TestNode;
+import dev.regent.agent.engine.witness.store.StorePorts;
 import dev.regent.agent.engine.witness.store.StoreServer;
 import dev.regent.agent.engine.witness.store.WalStore;
 import dev.regent.protocol.DatabaseName;
@@ -70,7 +71,8 @@ final class WitnessFixture implements StoreServer.Access, AutoCloseable {
           beforeReceipt.run();
           return maxBytes;
         };
-    return StoreServer.start(endpoint, new WalStore(directory, new FormationId("f"), limit), this);
+    return new StorePorts(Optional.empty())
+        .serve(endpoint, new WalStore(directory, new FormationId("f"), limit), this);
   }
 
   void stopStore() throws IOException {
@@ -192,7 +194,8 @@ final class WitnessFixture implements StoreServer.Access, AutoCloseable {
         counted,
         relay,
         List.of(b.id),
-        List.of(b.id));
+        List.of(b.id),
+        Optional.empty());
   }
 
   @Override
@@ -205,11 +208,6 @@ final class WitnessFixture implements StoreServer.Access, AutoCloseable {
     if (isRevoked) {
       throw new IOException("the key is revoked");
     }
-  }
-
-  @Override
-  public Socket secure(Socket plain) {
-    return plain;
   }
 
   @Override

@@ -62,7 +62,8 @@ class StallTest {
 
   private static WitnessOrder order(Optional<StoreMark> counted) {
     var plan =
-        new WitnessPlan(new NodeId("w"), WitnessPlan.DEFAULT_PORT, WitnessPlan.DEFAULT_BYTES);
-    return new WitnessOrder(plan, "w", counted, Optional.empty(), List.of(), List.of());
+        new WitnessPlan(new NodeId("w"), WitnessPlan.DEFAULT_PORT, WitnessPlan.LARGEST_BYTES);
+    return new WitnessOrder(
+        plan, "w", counted, Optional.empty(), List.of(), List.of(), Optional.empty());
   }
 }

@@ -1,6 +1,7 @@
 package dev.regent.agent.engine.witness.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.agent.HostileInput;
 import dev.regent.agent.engine.postgres.TestCluster;
@@ -59,7 +60,7 @@ class StoreServerTest implements StoreServer.Access {
     Endpoint endpoint = TestCluster.free();
     WalStore store = new WalStore(directory.resolve("wal"), new FormationId("f"), () -> 0);
     List<Socket> idle = new ArrayList<>();
-    try (StoreServer _ = StoreServer.start(endpoint, store, this)) {
+    try (StoreServer _ = new StorePorts(Optional.empty()).serve(endpoint, store, this)) {
       for (int i = 0; i < 100; i++) {
         idle.add(new Socket(endpoint.host(), endpoint.port()));
       }
@@ -78,7 +79,7 @@ class StoreServerTest implements StoreServer.Access {
     Endpoint endpoint = TestCluster.free();
     for (int start = 0; start < 1_000; start++) {
       WalStore store = new WalStore(directory.resolve("wal"), new FormationId("f"), () -> 0);
-      try (StoreServer server = StoreServer.start(endpoint, store, this);
+      try (StoreServer server = new StorePorts(Optional.empty()).serve(endpoint, store, this);
           StoreClient client = StoreClient.connect(endpoint, database(), Optional.empty())) {
         client.ping();
         assertThat(server.isListening()).isTrue();
@@ -86,14 +87,44 @@ class StoreServerTest implements StoreServer.Access {
     }
   }
 
-  @Override
-  public DatabaseName database() {
-    return new DatabaseName("demo");
+  @Test
+  void databaseClustersShareAPort(@TempDir Path directory) throws IOException {
+    Endpoint endpoint = TestCluster.free();
+    StorePorts ports = new StorePorts(Optional.empty());
+    Named other = new Named(new DatabaseName("other"));
+    Token token = new Token(new Revision(new Term(1), 2));
+    try (StoreServer _ = ports.serve(endpoint, store(directory.resolve("own")), this)) {
+      try (StoreServer _ = ports.serve(endpoint, store(directory.resolve("other")), other);
+          StoreClient own = StoreClient.connect(endpoint, database(), Optional.empty());
+          StoreClient theirs = StoreClient.connect(endpoint, other.database(), Optional.empty())) {
+        assertThat(theirs.open(token)).isEmpty();
+        assertThatThrownBy(() -> own.open(token)).hasMessageContaining("does not name");
+      }
+      try (StoreClient own = StoreClient.connect(endpoint, database(), Optional.empty());
+          StoreClient theirs = StoreClient.connect(endpoint, other.database(), Optional.empty())) {
+        own.ping();
+        assertThatThrownBy(theirs::ping).hasMessageContaining("keeps no WAL for this database");
+      }
+    }
+  }
+
+  private static WalStore store(Path directory) throws IOException {
+    return new WalStore(directory, new FormationId("f"), () -> 0);
+  }
+
+  private record Named(DatabaseName database) implements StoreServer.Access {
+    @Override
+    public void admit(Socket secured) {}
+
+    @Override
+    public boolean mayWrite(Token token) {
+      return true;
+    }
   }
 
   @Override
-  public Socket secure(Socket plain) {
-    return plain;
+  public DatabaseName database() {
+    return new DatabaseName("demo");
   }
 
   @Override

@@ -50,7 +50,7 @@ public final class ForgedOrders implements Directed {
         webhooks(after(removed, signed(start, HOOKED, 1, GENUINE))).equals(UNHOOKED),
         "a removed webhook stays removed");
     require(
-        !first.allowsRelay(new WitnessPlan(W, WitnessPlan.DEFAULT_PORT, WitnessPlan.DEFAULT_BYTES)),
+        !first.allowsRelay(new WitnessPlan(W, WitnessPlan.DEFAULT_PORT, WitnessPlan.LARGEST_BYTES)),
         "a witness gets no WAL unless an administrator has ordered that");
     require(
         first.allows(SyncRule.NONE, Optional.of(start), 1),

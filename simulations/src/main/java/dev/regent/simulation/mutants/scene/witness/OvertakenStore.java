@@ -39,7 +39,7 @@ public final class OvertakenStore implements Directed {
     require(
         cluster.runFor(seconds(5)).node(W).store().extent().orElseThrow().id().equals(store),
         "the full store keeps what it has");
-    var plan = new WitnessPlan(W, WitnessPlan.DEFAULT_PORT, WitnessPlan.DEFAULT_BYTES);
+    var plan = new WitnessPlan(W, WitnessPlan.DEFAULT_PORT, WitnessPlan.LARGEST_BYTES);
     cluster.ask(new Command.SetWitnessWal(Optional.of(plan), "ann"));
     cluster.runFor(seconds(3)).expectService(seconds(5));
     return cluster;
