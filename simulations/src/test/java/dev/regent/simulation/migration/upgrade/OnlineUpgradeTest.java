@@ -135,6 +135,7 @@ class OnlineUpgradeTest extends OnlineUpgradeDeployment {
     rememberContents();
     String password = query(A, "SELECT rolpassword FROM pg_authid WHERE rolname = 'ann'");
     dataNodes.forEach(node -> query(node, "ALTER SYSTEM SET work_mem = '9MB'"));
+    query(A, "INSERT INTO scratch VALUES (3)");
     change("--switch", TO);
     assertThat(query(A, "SELECT rolpassword FROM pg_authid WHERE rolname = 'ann'"))
         .isEqualTo(password);
@@ -143,8 +144,11 @@ class OnlineUpgradeTest extends OnlineUpgradeDeployment {
         .isEqualTo("2");
     assertThat(refusal(UPGRADE + "--abort")).contains("the new version is serving");
     assertRefusedWhileARowDiffers("--switch-back");
+    query(A, "INSERT INTO scratch VALUES (2)");
     change("--switch-back", FROM);
+    assertThat(query(A, "SELECT id FROM scratch")).as("rows of the old version").isEmpty();
     change("--switch", TO);
+    assertThat(query(A, "SELECT id FROM scratch")).as("rows of the new version").isEmpty();
   }
 
   @Test

@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
  * during the promotion. In every other case PostgreSQL resets the tables as usual.
  *
  * <p>A marker exists as long as any file may have such a name. It holds the position of the
- * shutdown checkpoint while the kept files are complete, and is otherwise empty.
+ * shutdown checkpoint while the kept files are complete, and is otherwise empty or says that the
+ * rows are outdated.
  */
 public record UnloggedTables(ServerContext server) {
   private static final Logger LOG = LoggerFactory.getLogger(UnloggedTables.class);
@@ -45,6 +46,7 @@ public record UnloggedTables(ServerContext server) {
   private static final String ASIDE = "pgsql_tmp_regent_";
 
   private static final String INIT = "_init";
+  private static final String OUTDATED = "outdated";
   private static final Pattern FORK = Pattern.compile("(\\d+)(?:_fsm|_vm)?(?:\\.\\d+)?");
   private static final Lsn FIRST_UNLOGGED_LSN = new Lsn(1000);
   private static final Duration COUNTING = Duration.ofSeconds(15);
@@ -55,7 +57,7 @@ public record UnloggedTables(ServerContext server) {
   void keep() throws IOException {
     interruptPromotion();
     Optional<ShutdownCheckpoint> clean = ShutdownCheckpoint.read(files(), server.layout().data());
-    if (clean.isEmpty()) {
+    if (clean.isEmpty() || files().read(marker()).filter(OUTDATED::equals).isPresent()) {
       return;
     }
     discard();
@@ -70,6 +72,14 @@ public record UnloggedTables(ServerContext server) {
       LOG.warn("Unlogged tables will be empty, because: {}", Failure.describe(failed));
       discard();
     }
+  }
+
+  /**
+   * Has the next promotion empty the tables, for a server whose rows date from before another one
+   * served the clients.
+   */
+  public void markOutdated() throws IOException {
+    files().write(marker(), OUTDATED);
   }
 
   private void keepIn(Path database) throws IOException {

@@ -4,6 +4,7 @@ import dev.regent.agent.engine.postgres.auth.ClientAccess;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.job.Waits;
 import dev.regent.agent.engine.postgres.primary.Switchover;
+import dev.regent.agent.engine.postgres.recovery.UnloggedTables;
 import dev.regent.agent.engine.postgres.server.ControlFile;
 import dev.regent.agent.engine.postgres.sql.NodeSenders;
 import dev.regent.agent.engine.postgres.sql.SqlSession;
@@ -129,6 +130,7 @@ final class Handover implements Switchover.Drain, AutoCloseable {
    * replication slots on the copy that a later switch back needs.
    */
   void prepare() throws JobFailed, IOException {
+    new UnloggedTables(copy.server()).markOutdated();
     Publisher next = new Publisher(copy.server());
     next.dropSlots();
     next.createSlots(switches + 1);
