@@ -37,7 +37,8 @@ class CascadingClusterTest {
 
   @Test
   void aStandbyFollowsAnotherWheneverThatIsAvailable(@TempDir Path directory) throws Exception {
-    ClusterPlan plan = UpgradeTest.withNewNode(DemoClusterTest.plan(directory));
+    // Protection mode would refuse to remove the only standby that streams from the primary.
+    ClusterPlan plan = UpgradeTest.withNewNode(DemoClusterTest.availabilityPlan(directory));
     try (LocalCluster cluster = new LocalCluster(plan, text -> {})) {
       cluster.start(false, DaemonCommand.own(Optional.empty()));
       cluster.awaitReady();

@@ -76,6 +76,22 @@ class DemoClusterTest {
     return new DemoPlanner(options, programs, System.out::println).plan(place);
   }
 
+  /** Returns the demo's cluster in availability mode, which older releases gave to a new one. */
+  static ClusterPlan availabilityPlan(Path directory) throws IOException {
+    ClusterPlan plan = plan(directory);
+    return new ClusterPlan(
+        plan.place(),
+        plan.programs(),
+        ClusterPlan.Terms.usual(plan.terms().profile()),
+        plan.vip(),
+        plan.nodes(),
+        plan.settings(),
+        plan.clients(),
+        plan.pgbouncers(),
+        plan.secured(),
+        plan.spares());
+  }
+
   @AfterAll
   void endsAndLeavesNothingRunning() throws IOException {
     cluster.close();

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 public final class LocalPlans {
   private LocalPlans() {}
 
-  /** The data nodes a and b, and the witness w. */
+  /** The data nodes a and b, and the witness w, in availability mode. */
   public static ClusterPlan threeNodes(Path directory) throws IOException {
-    return DemoClusterTest.plan(directory);
+    return DemoClusterTest.availabilityPlan(directory);
   }
 
   /** Saves pictures of a page if the property {@code regent.pictures} names a directory. */

@@ -42,7 +42,7 @@ class OlderReleaseTest {
 
   @Test
   void aStandbyWithAnOlderReleaseIsTheLastResort(@TempDir Path directory) throws Exception {
-    ClusterPlan plan = DemoClusterTest.plan(directory);
+    ClusterPlan plan = DemoClusterTest.availabilityPlan(directory);
     try (LocalCluster cluster = new LocalCluster(plan, _ -> {})) {
       start(cluster);
       String newer = query(cluster, A, "SELECT split_part(version(), ' ', 2)");

@@ -62,7 +62,7 @@ class RecoverTest {
 
   @BeforeAll
   void start(@TempDir Path directory) throws IOException, SQLException {
-    cluster = new LocalCluster(LocalPlans.threeNodes(directory), _ -> {});
+    cluster = new LocalCluster(DemoClusterTest.plan(directory), _ -> {});
     cluster.start(false, DaemonCommand.own(Optional.empty()));
     cluster.awaitReady();
     RedundancyWatch.awaitCalm(cluster, LIMIT);
@@ -96,7 +96,8 @@ class RecoverTest {
 
     CommandRun report = regent(B, "recover");
 
-    assertThat(report.out()).contains("It was a synchronous standby", "It last wrote WAL at 2");
+    assertThat(report.out())
+        .contains("The witness may have confirmed commits", "It last wrote WAL at 2");
     assertThat(report.failed()).contains("--gone a,w --accept-data-loss");
     assertThat(regent(B, "recover", "--gone", "a,w").failed()).contains("confirm that with");
     assertThat(regent(B, "recover", "--gone", "a", "--accept-data-loss").failed())
@@ -113,10 +114,17 @@ class RecoverTest {
     Await.until(LIMIT, "b's daemon is down", () -> cluster.control(B).daemon().isEmpty());
 
     assertThat(regent(B, "recover", CONFIRMED).succeeded())
-        .contains("b is now the only node", "regent invite --witness");
+        .contains(
+            "b is now the only node",
+            "regent invite --witness",
+            "regent set-mode --mode availability");
     assertThat(regent(B, "recover", CONFIRMED).succeeded()).contains("already the only voter");
     cluster.control(B).release();
 
+    Await.until(
+        LIMIT,
+        "a change of the mode",
+        () -> regent(B, "set-mode", "--mode", "availability").code() == 0);
     Await.until(LIMIT, "b is writable", () -> isWritable(B));
     write(B, "INSERT INTO kept VALUES ('recovered')");
     assertThat(notes(B)).isEqualTo("before,recovered");

@@ -73,7 +73,7 @@ class UpgradeTest {
     DaemonCommand older =
         new DaemonCommand(FIRST.buildIn(directory.resolve("older")), Optional.empty());
     DaemonCommand present = DaemonCommand.own(Optional.empty());
-    ClusterPlan plan = DemoClusterTest.plan(directory);
+    ClusterPlan plan = DemoClusterTest.availabilityPlan(directory);
     try (LocalCluster cluster = new LocalCluster(plan, text -> {})) {
       cluster.start(false, older);
       cluster.awaitReady();
@@ -111,7 +111,7 @@ class UpgradeTest {
     DaemonCommand older =
         new DaemonCommand(PREVIOUS.buildIn(directory.resolve("older")), Optional.empty());
     DaemonCommand present = DaemonCommand.own(Optional.empty());
-    ClusterPlan plan = DemoClusterTest.plan(directory);
+    ClusterPlan plan = DemoClusterTest.availabilityPlan(directory);
     try (LocalCluster cluster = new LocalCluster(plan, text -> {})) {
       cluster.start(false, older);
       cluster.awaitReady();
@@ -141,7 +141,7 @@ class UpgradeTest {
     DaemonCommand older =
         new DaemonCommand(RELEASE_0_3.buildIn(directory.resolve("older")), Optional.empty());
     DaemonCommand present = DaemonCommand.own(Optional.empty());
-    ClusterPlan plan = DemoClusterTest.plan(directory);
+    ClusterPlan plan = DemoClusterTest.availabilityPlan(directory);
     try (LocalCluster cluster = new LocalCluster(plan, text -> {})) {
       cluster.start(false, present);
       cluster.awaitReady();
