@@ -84,6 +84,10 @@ final class S3Server implements AutoCloseable {
     for (String request : List.of(BUCKET, BUCKET + "/ready -d yes")) {
       Await.until(LIMIT, "the S3 server accepts " + request, () -> succeeds(put + request));
     }
+    // After its first volume, a new server stalls writes for 15 s before it makes the next ones.
+    // This request waits its turn behind them.
+    String grow = "curl -sf --noproxy * http://127.0.0.1:9333/vol/grow?count=1&collection=";
+    Await.until(LIMIT, "the S3 server has its volumes", () -> succeeds(grow + BUCKET));
   }
 
   private boolean succeeds(String command) {
