@@ -38,6 +38,10 @@ mv %{buildroot}/usr/share/zsh/vendor-completions %{buildroot}/usr/share/zsh/site
 sed -i '1{/^#!/d}' %{buildroot}/usr/share/bash-completion/completions/regent
 find %{buildroot} -name '*.so' -exec chmod 755 {} +
 
+%pre
+# @FUNCTIONS@
+[ "$1" = 1 ] || refuse_open_cluster
+
 %post
 # @FUNCTIONS@
 install_release

@@ -21,7 +21,7 @@ import java.util.Optional;
  *
  * @param name the cluster's name, which the Akka cluster also uses
  * @param security empty in an open cluster, which accepts commands from any client that reaches its
- *     ports
+ *     ports, and therefore runs only on loopback addresses
  */
 public record ClusterSettings(
     String name,
@@ -50,6 +50,18 @@ public record ClusterSettings(
 
   public Optional<DatabaseSettings> database(DatabaseName wanted) {
     return databases.stream().filter(database -> database.name().equals(wanted)).findFirst();
+  }
+
+  /** Returns why no node may start, if other machines could reach a cluster without keys (C1). */
+  public Optional<String> lackOfKeys() {
+    return nodes.stream()
+        .map(NodeSettings::host)
+        .filter(host -> security.isEmpty() && !ValueFormats.isLoopback(host))
+        .findFirst()
+        .map(
+            ("this cluster has no node keys, so any machine that can reach %s could control it;"
+                    + " run regent security enable on a data node")
+                ::formatted);
   }
 
   /** Returns the nodes of a database as this configuration describes them. */

@@ -17,5 +17,10 @@ public enum PostgresTls {
    */
   REQUIRE,
   /** As {@link #REQUIRE}, and the cluster's authority must have issued the host's certificate. */
-  VERIFY_FULL
+  VERIFY_FULL;
+
+  /** Returns whether connections between the nodes refuse a server without TLS. */
+  public boolean isRequired() {
+    return this == REQUIRE || this == VERIFY_FULL;
+  }
 }

@@ -139,6 +139,10 @@ public final class Daemon implements AutoCloseable {
         System.err.println(invalid.message());
         yield 2;
       }
+      case LoadResult.Loaded loaded when loaded.cluster().lackOfKeys().isPresent() -> {
+        System.err.println("regent node: " + loaded.cluster().lackOfKeys().orElseThrow());
+        yield 2;
+      }
       case LoadResult.Loaded loaded -> {
         raisePriority();
         yield run(file.toAbsolutePath(), loaded, sockets);

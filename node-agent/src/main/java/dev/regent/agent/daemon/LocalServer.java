@@ -132,7 +132,7 @@ public record LocalServer(
             .cluster()
             .security()
             .map(ClusterSecurity::postgresTls)
-            .filter(tls -> tls != PostgresTls.OFF && tls != PostgresTls.OFFER)
+            .filter(PostgresTls::isRequired)
             .isPresent();
     if (postgres.engine() == EngineKind.OPENGAUSS
         && (database.site().isPresent() || insistsOnTls)) {

@@ -66,7 +66,8 @@ final class LabHelp {
                       "N",
                       "With --package, use Debian 12 or 13 (the default). debootstrap builds it"
                           + " once, in /var/cache/regent/debian."),
-                  Option.flag("--secured", "Use mutual TLS, as after regent setup."),
+                  Option.flag(
+                      "--secured", "Accepted without effect, because every lab has node keys."),
                   Option.value(
                       "--profile",
                       "NAME",
@@ -119,7 +120,7 @@ final class LabHelp {
     %s
     On a client's host (regent lab shell c1 --id %s):
     %s  PGPASSFILE=%s psql '%s'
-      ./regent status --url %s
+      ./regent status --config %s
     Ctrl-C, or regent lab down --id %s, removes everything.
     """
         .formatted(
@@ -133,7 +134,7 @@ final class LabHelp {
                 .orElse(""),
             plan.pgpass(),
             hosts(plan),
-            plan.urls().getFirst(),
+            plan.dataNodes().getFirst().files().configuration(),
             site.id());
   }
 }

@@ -196,7 +196,7 @@ class ClientsTest {
         usual.settings(),
         Optional.of("all"),
         List.of(ADDRESSES.get("c1") + ":" + Way.PGBOUNCER_BY_VIP.endpoint().port()),
-        false,
+        true,
         List.of());
   }
 

@@ -13,9 +13,7 @@ import dev.regent.simulation.systemd.Packages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.UUID;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,32 +72,44 @@ class ContainersTest extends OrderedSteps {
             .formatted(System.getProperty("java.home"), Packages.LOCK, ROOT.resolve("regent")));
     Topology topology = Topology.of("containers", List.of(A, B), List.of(W));
     hosts = closeLater(ContainerHosts.create(topology, directory));
-    String password = UUID.randomUUID().toString();
     for (NodeId node : List.of(A, B, W)) {
-      configure(node, password);
-      hosts.powerOn(node);
+      Files.writeString(
+          hosts.disk(node).resolve("etc/node.conf"),
+          "regent.self = %s\n%s%s".formatted(node, CLUSTER, node.equals(W) ? "" : SERVER));
     }
+    secure(directory, topology);
+    List.of(A, B, W).forEach(hosts::powerOn);
   }
 
-  private void configure(NodeId node, String password) throws IOException {
-    Path secrets = Files.createDirectories(hosts.disk(node).resolve("state/secrets"));
-    for (String role : List.of("regent", "regent_repl", "regent_rewind")) {
-      Path file = Files.writeString(secrets.resolve(role + ".password"), password);
-      Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-    }
-    Files.writeString(
-        hosts.disk(node).resolve("etc/node.conf"),
-        "regent.self = %s\n%s%s".formatted(node, CLUSTER, node.equals(W) ? "" : SERVER));
+  /** Runs {@code regent security enable} in temporary containers, as the manual says. */
+  private void secure(Path directory, Topology topology) {
+    String script =
+        """
+        cd '%s'
+        enable() {
+          podman run --rm -i --network "ns:/run/netns/$2" --entrypoint regent \\
+            -v "$PWD/$1/etc:/etc/regent" -v "$PWD/$1/state:/var/lib/regent" \\
+            regent security enable "${@:3}"
+        }
+        join() {
+          until grep -A3 "^On $1, run" printed | tail -n +4 | grep . >"$1.token"; do sleep 1; done
+          enable "$@" --join 192.0.2.11 --token-file /dev/stdin <"$1.token"
+        }
+        : >printed
+        join b %s & join w %s & enable a %s >printed && wait
+        """;
+    Podman.run(
+        directory,
+        script.formatted(
+            directory, topology.namespace("b"), topology.namespace("w"), topology.namespace("a")));
   }
 
   @Test
   @Order(1)
-  void theContainersFormARedundantCluster() {
+  void theContainersFormARedundantCluster() throws IOException {
     hosts.awaitOutput(A, "regent status", "is the primary, redundant");
     hosts.run(A, "cat >/tmp/rules; regent hba set /tmp/rules", LaunchedCluster.RULES);
-    faults =
-        closeLater(
-            new FaultRunner(LaunchedCluster.open(hosts, LaunchedCluster.Layout.INSTALLED, 7480)));
+    faults = closeLater(new FaultRunner(LaunchedCluster.secured(hosts)));
   }
 
   @Test

@@ -20,6 +20,9 @@ abstract class WatchedCluster extends Deployment {
     cluster.nodes().forEach(node -> hosts.run(node, "echo regent.profile = relaxed >>node.conf"));
     cluster.nodes().forEach(hosts::enableDaemon);
     primary = awaitRedundant();
+    // The tests give commands on the witness, whose own key may only read.
+    String token = hosts.run(A, "regent token create ann --role admin | grep -xE '[0-9a-f]{32}'");
+    hosts.run(W, "umask 077; mkdir -p .config/regent; cat >.config/regent/token", token);
     hosts.run(
         A,
         "cat >rules; regent hba set rules",
@@ -45,9 +48,7 @@ abstract class WatchedCluster extends Deployment {
 
   /** Reads a resource of the database cluster from the witness. */
   final String get(String path) {
-    return hosts.await(
-        CLIENT,
-        "curl -fsS http://%s:7480/api/v1/databases/orders%s".formatted(hosts.address(W), path));
+    return hosts.await(W, curl(path));
   }
 
   final String awaitText(String path, String pattern) {

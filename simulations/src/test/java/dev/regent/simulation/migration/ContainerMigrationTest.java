@@ -242,6 +242,6 @@ class ContainerMigrationTest extends ContainerDeployment {
   }
 
   private void awaitProblem(String text) {
-    hosts.awaitOutput(W, "curl -s -m 2 http://192.0.2.31:7480/api/v1/databases/orders", text);
+    hosts.awaitOutput(W, curl(""), text);
   }
 }

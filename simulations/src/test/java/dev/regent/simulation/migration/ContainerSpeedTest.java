@@ -69,10 +69,7 @@ class ContainerSpeedTest extends ContainerDeployment {
     for (NodeId node : dataNodes) {
       stopDaemon(node);
       hosts.enableDaemon(node);
-      hosts.awaitOutput(
-          node,
-          "curl -s -m 2 http://%s:7480/api/v1/databases/orders".formatted(hosts.address(node)),
-          "\"redundant\":true");
+      hosts.awaitOutput(node, curl(""), "\"redundant\":true");
     }
     // Each server moves to its new place when it is restarted.
     dataNodes.forEach(_ -> faults.run("switchover"));

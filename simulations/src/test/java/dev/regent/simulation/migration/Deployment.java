@@ -12,12 +12,13 @@ import dev.regent.simulation.harness.hosts.Topology;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.postgres.PostgresInstallation;
 import dev.regent.simulation.suite.OrderedSteps;
+import dev.regent.simulation.suite.SecurityEnable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -53,7 +54,7 @@ public abstract class Deployment extends OrderedSteps {
     Topology topology =
         Topology.of("moving", dataNodes, nodes.length == 2 ? List.of(W) : List.of());
     hosts = closeLater(CheckoutHosts.boot(topology, directory));
-    usePorts(5432, 7480);
+    usePort(5432);
   }
 
   /** Boots the data nodes a and b and the witness w with Debian 13's Patroni and its tools. */
@@ -64,11 +65,11 @@ public abstract class Deployment extends OrderedSteps {
     Topology topology = Topology.of("moving", dataNodes, List.of(W));
     hosts = closeLater(CheckoutHosts.bootWithPatroni(topology, directory, System.out::println));
     bin = hosts.run(A, "ls -d /usr/lib/postgresql/*/bin").strip();
-    usePorts(5432, 7480);
+    usePort(5432);
   }
 
-  public final void usePorts(int postgres, int http) {
-    cluster = LaunchedCluster.open(hosts, new LaunchedCluster.Layout(DATA, postgres), http);
+  public final void usePort(int postgres) {
+    cluster = LaunchedCluster.ofServers(hosts, new LaunchedCluster.Layout(DATA, postgres));
   }
 
   public final int port() {
@@ -126,7 +127,7 @@ public abstract class Deployment extends OrderedSteps {
   }
 
   /**
-   * Writes Regent's configuration on all nodes.
+   * Writes Regent's configuration on all nodes, and secures them.
    *
    * @param database more keys of the database cluster, which is in availability mode unless they
    *     name another
@@ -158,6 +159,28 @@ public abstract class Deployment extends OrderedSteps {
       configure(
           node, "regent.self = %s\n%s%s".formatted(node, shared, node.equals(W) ? "" : postgres));
     }
+    secure();
+  }
+
+  /** Gives the configured nodes their keys. */
+  final void secure() {
+    SecurityEnable.run(hosts, cluster.nodes(), "");
+    if (hosts.run(A, "cat data/PG_VERSION || true").startsWith("12")) {
+      // regent adopt asks for this, because that version has no channel binding.
+      cluster.nodes().forEach(node -> hosts.run(node, "sed -i s/verify-full/offer/ node.conf"));
+    }
+    try {
+      cluster = cluster.withKeysIn(DISK + "/state");
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
+  /** Returns the command with which root reads a resource of the database cluster from its node. */
+  public static String curl(String path) {
+    return "curl -fsS -m 5 --unix-socket /run/regent/root.d/http.sock"
+        + " http://regent/api/v1/databases/orders"
+        + path;
   }
 
   private String entry(NodeId node) {
@@ -203,35 +226,6 @@ public abstract class Deployment extends OrderedSteps {
     adopt();
     startDaemons();
     resume();
-  }
-
-  /** Secures a cluster of a, b and w, whose primary is a. */
-  public final void secure() {
-    hosts.start(A, "securing", "regent security enable");
-    String printed =
-        hosts.awaitOutput(A, "cat securing.log", "(?s)data-[\\w-]{20,}.*witness-[\\w-]{20,}");
-    for (NodeId node : List.of(B, W)) {
-      String kind = node.equals(W) ? "witness" : "data";
-      hosts.write(
-          node,
-          "token",
-          Pattern.compile(kind + "-[\\w-]{20,}")
-              .matcher(printed)
-              .results()
-              .findFirst()
-              .orElseThrow()
-              .group());
-      hosts.start(
-          node,
-          "securing",
-          "regent security enable --join %s --token-file token".formatted(hosts.address(A)));
-    }
-    for (NodeId node : cluster.nodes()) {
-      hosts.awaitOutput(node, "cat securing.log", "(?i)restart");
-      stopDaemon(node);
-      hosts.enableDaemon(node);
-    }
-    hosts.awaitOutput(A, "regent resume; regent status", "a is the primary, redundant");
   }
 
   /** Returns the primary. */

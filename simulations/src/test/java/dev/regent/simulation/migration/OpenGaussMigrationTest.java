@@ -56,7 +56,7 @@ class OpenGaussMigrationTest extends Deployment {
   protected void start(Path directory) throws IOException {
     require("keepalived", "keepalived");
     boot(directory, A, B);
-    usePorts(PORT, 7480);
+    usePort(PORT);
     bin = DISK + "/app/bin";
     for (NodeId node : dataNodes) {
       hosts.run(node, "cp -r '%s' app".formatted(ROOT.resolve("node-agent/src/test/opengauss")));

@@ -51,7 +51,7 @@ record PatroniDeployment(Deployment machines) {
   /** Boots the machines, and returns when a is the leader and b its synchronous standby. */
   static PatroniDeployment start(Deployment machines, Path directory) throws IOException {
     machines.bootWithPatroni(directory);
-    machines.usePorts(5432, 8008);
+
     CheckoutHosts hosts = machines.hosts;
     PatroniDeployment patroni = new PatroniDeployment(machines);
     for (NodeId node : machines.cluster.nodes()) {
@@ -92,15 +92,12 @@ record PatroniDeployment(Deployment machines) {
         A,
         "regent import patroni.yml b.yml --out imported --witness w="
             + hosts.address(Deployment.W));
-    // The harness asks all nodes at one port, and only the data nodes inherit Patroni's.
-    String shared =
-        hosts
-            .run(A, "cat imported/cluster.conf")
-            .replace("role = witness,", "role = witness, http-port = 8008,");
+    String shared = hosts.run(A, "cat imported/cluster.conf");
     for (NodeId node : machines.cluster.nodes()) {
       hosts.write(node, "cluster.conf", shared);
       machines.configure(node, hosts.run(A, "cat imported/%s.conf".formatted(node)));
     }
+    machines.secure();
   }
 
   /** Pauses and ends Patroni, which leaves PostgreSQL running. */

@@ -72,12 +72,6 @@ class PatroniToPoolerTest extends Deployment {
   }
 
   @Test
-  @Order(2)
-  void theClusterIsSecured() {
-    secure();
-  }
-
-  @Test
   @Order(3)
   void thePoolerServesBesideHaproxy() {
     hosts.run(

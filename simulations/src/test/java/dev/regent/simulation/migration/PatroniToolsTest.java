@@ -50,6 +50,20 @@ class PatroniToolsTest extends Deployment {
         "prometheus",
         "prometheus --config.file prometheus.yml --storage.tsdb.path samples"
             + " --web.listen-address 127.0.0.1:9090");
+    admitCheckPatroni();
+  }
+
+  /** Follows the steps in docs/monitoring.md. */
+  private void admitCheckPatroni() {
+    hosts.run(CLIENT, "check_patroni --endpoints %s node_is_primary".formatted(url(A)));
+    hosts.run(
+        CLIENT,
+        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650"
+            + " -subj /CN=nagios -keyout nagios.key -out nagios.pem");
+    hosts.write(CLIENT, "authority.pem", hosts.run(A, "regent security authority"));
+    hosts.write(A, "nagios.pem", hosts.run(CLIENT, "cat nagios.pem"));
+    check(UNKNOWN, A, "cluster_has_leader");
+    hosts.run(A, "regent token create nagios --role reader --certificate nagios.pem");
   }
 
   @Test
@@ -137,41 +151,10 @@ class PatroniToolsTest extends Deployment {
     faults.assertNoRowIsLost();
   }
 
-  /** Follows the steps in docs/monitoring.md. */
-  @Test
-  @Order(12)
-  void checkPatroniReachesASecuredClusterWithAClientCertificate() {
-    if (!awaitRedundant().equals(A)) {
-      hosts.run(A, "regent switchover --to a");
-      awaitRedundant();
-    }
-    secure();
-    check(OK, A, "node_is_primary");
-    check(UNKNOWN, A, "cluster_has_leader");
-    hosts.run(
-        CLIENT,
-        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650"
-            + " -subj /CN=nagios -keyout nagios.key -out nagios.pem");
-    hosts.write(CLIENT, "authority.pem", hosts.run(A, "regent security authority"));
-    hosts.write(A, "nagios.pem", hosts.run(CLIENT, "cat nagios.pem"));
-    String command =
-        ("check_patroni --timeout 30 -e https://%s:7481 -e https://%s:7481 --ca_file authority.pem"
-                + " --cert_file nagios.pem --key_file nagios.key ")
-            .formatted(hosts.address(B), hosts.address(A));
-    assertThat(hosts.attempt(CLIENT, command + "cluster_has_leader").code()).isEqualTo(UNKNOWN);
-
-    hosts.run(A, "regent token create nagios --role reader --certificate nagios.pem");
-
-    ON_EVERY_NODE.forEach(service -> hosts.await(CLIENT, command + service));
-    hosts.run(CLIENT, command + CONFIG_CHANGED + " --save; [ $? != 3 ]");
-    hosts.run(CLIENT, command + CONFIG_CHANGED);
-    awaitSample("sum(patroni_primary) == 1 and sum(up) == 3");
-  }
-
   private void checkRoles() {
     NodeId primary = awaitRedundant();
     NodeId standby = other(primary);
-    cluster.nodes().forEach(node -> ON_EVERY_NODE.forEach(service -> check(OK, node, service)));
+    dataNodes.forEach(node -> ON_EVERY_NODE.forEach(service -> check(OK, node, service)));
     for (String service : List.of("node_is_primary", "node_is_leader")) {
       check(OK, primary, service);
       check(CRITICAL, standby, service);
@@ -194,7 +177,10 @@ class PatroniToolsTest extends Deployment {
   }
 
   private String checkPatroni(NodeId node, String service) {
-    return "check_patroni --timeout 30 --endpoints %s %s".formatted(url(node), service);
+    return "check_patroni --timeout 30 -e https://%s:7481 --ca_file authority.pem"
+            .formatted(hosts.address(node))
+        + " --cert_file nagios.pem --key_file nagios.key "
+        + service;
   }
 
   private String url(NodeId node) {

@@ -60,19 +60,17 @@ class ProtectedMigrationTest extends Deployment {
     assertObstacles(survey(C), "set delay = 3600000 ms", "has not replayed the creation");
 
     alter(B, "recovery_target_name", "before_the_change");
-    String conninfo = query(B, "SHOW primary_conninfo");
-    alter(B, "primary_conninfo", "sslmode=verify-full");
+
     restart(B, "-c default_transaction_read_only=on -c synchronous_commit=remote_apply");
     query(B, "SELECT pg_wal_replay_pause()");
     assertObstacles(
         survey(B),
         "replay is paused",
-        "its sslmode=verify-full",
         "has recovery_target_name",
         "default_transaction_read_only is on PostgreSQL's command line",
         "synchronous_commit is on PostgreSQL's command line");
     query(B, "ALTER SYSTEM RESET recovery_target_name");
-    alter(B, "primary_conninfo", conninfo.replace("'", "''"));
+
     restart(B, "");
   }
 

@@ -152,8 +152,9 @@ class PackageTest extends OrderedSteps {
 
   @Test
   @Order(10)
-  void theDaemonNamesItsMissingFile() {
+  void theDaemonNamesItsMissingFileAndItsMissingKeys() {
     expect("regent node", 2, "/etc/regent/node.conf");
+    expect("regent node --config /usr/share/regent/examples/three-nodes/w.conf", 2, "no node keys");
   }
 
   @Test

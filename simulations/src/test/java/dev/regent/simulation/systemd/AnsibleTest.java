@@ -120,9 +120,7 @@ class AnsibleTest extends PackagedCluster {
   @Order(5)
   void theUpdateRebootsEachMachineAndLosesNoRow() throws IOException {
     admitClients();
-    load =
-        closeLater(
-            new FaultRunner(LaunchedCluster.open(hosts, LaunchedCluster.Layout.INSTALLED, 7480)));
+    load = closeLater(new FaultRunner(LaunchedCluster.secured(hosts)));
     var play = inBackground(CONTROL, PLAY + "update.yml", "");
 
     for (NodeId node : List.of(W, B, A)) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.suite.SecurityEnable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -68,6 +69,8 @@ class DebianAdoptionTest extends PackagedCluster {
     hosts.run(B, CREATE_STANDBY + "systemctl start " + UNIT);
     hosts.awaitOutput(B, "cat /var/log/postgresql/postgresql-14-main.log", "started streaming");
     machines().forEach(this::configure);
+    assertRefused(hosts.attempt(A, "regent adopt"), "run regent security enable");
+    SecurityEnable.run(hosts, List.of(A, B, W), "");
   }
 
   private void configure(NodeId node) {
@@ -86,10 +89,6 @@ class DebianAdoptionTest extends PackagedCluster {
         node,
         "/etc/regent/node.conf",
         cluster + "regent.self = %s\n".formatted(node) + (node.equals(W) ? "" : SERVER));
-    hosts.run(
-        node,
-        "umask 077; mkdir -p /var/lib/regent/secrets; cd /var/lib/regent/secrets;"
-            + " for role in regent regent_{repl,rewind}; do echo of-$role >$role.password; done");
   }
 
   @Test
@@ -106,6 +105,8 @@ class DebianAdoptionTest extends PackagedCluster {
     hosts.awaitOutput(A, "regent resume && echo resumed", "^resumed$|it is not paused");
     hosts.awaitOutput(A, "regent status", "a " + REDUNDANT);
     hosts.run(A, local("CREATE TABLE kept AS SELECT 1 AS id"));
+    assertThat(hosts.run(B, local("SELECT conninfo FROM pg_stat_wal_receiver")))
+        .contains("sslmode=verify-full");
   }
 
   @Test

@@ -207,10 +207,10 @@ abstract class NodeKeyProcedures extends SecuredMachines {
 
   @Test
   @Order(18)
-  void aWitnessWithoutKeysCannotVoteForAFailover() {
+  void aWitnessWithoutKeysDoesNotStart() {
     awaitRedundant();
     edit(List.of(W), WITHOUT_KEYS);
-    restart(W);
+    assertWitnessDoesNotStart("run regent security enable");
     setLink(primary, false);
     Await.pass(THREE_LEASES);
     assertThat(query(standby, "SELECT pg_is_in_recovery()")).isEqualTo("t");

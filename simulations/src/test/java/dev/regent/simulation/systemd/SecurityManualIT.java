@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,13 +28,9 @@ class SecurityManualIT extends NodeKeyProcedures {
           + " -addext subjectAltName=DNS:db.example.org,IP:192.0.2.12 ";
   private static final String BY_NAME =
       "--connect-to ::192.0.2.12: https://db.example.org:7481/liveness";
-  private static final String SLEEPER =
-      "SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
 
   /** The daemon reads the certificate file every 10 seconds. */
   private static final Duration RELOAD_LIMIT = Duration.ofSeconds(13);
-
-  private String session;
 
   @Test
   @Order(20)
@@ -213,55 +208,5 @@ class SecurityManualIT extends NodeKeyProcedures {
     setLink(primary, true);
     hosts.awaitOutput(primary, "cat /var/tmp/calls", "pg_rewind .*sslmode='verify-full'");
     awaitReplication();
-  }
-
-  @Test
-  @Order(35)
-  void theClusterBecomesOpen() {
-    NODES.forEach(node ->
-        hosts.run(node, "sed -E '%s' %2$s >%2$s.open".formatted(WITHOUT_KEYS, CLUSTER_FILE)));
-    goBack();
-    NODES.forEach(
-        node -> hosts.run(node, "rm -f %s %s/authority.pem".formatted(KEY_FILE, SECRETS)));
-  }
-
-  @Test
-  @Order(36)
-  void theRunningClusterIsSecured() {
-    hosts.run(W, throughVip("SELECT pg_sleep(3600)") + " </dev/null >/dev/null 2>&1 &");
-    session = hosts.awaitOutput(primary, psql(SLEEPER), "^\\d+$").strip();
-    var first = inBackground(B, "regent security enable", "");
-    String printed = awaitPrinted(B, first, "  witness-");
-    assertThat(hosts.run(B, "ss -ltn")).contains(":7482");
-    String join = "regent security enable --join " + hosts.address(B);
-    var second = inBackground(C, join, token("data", printed));
-    var witness = inBackground(W, join, token("witness", printed));
-    assertThat(List.of(second, witness, first))
-        .map(CompletableFuture::join)
-        .allMatch(output -> output.contains("the daemon is restarted"));
-    assertThat(awaitReplication()).doesNotContainPattern("(?m)^open:|paused");
-  }
-
-  @Test
-  @Order(37)
-  void theSecuredClusterOffersTlsAndClosesPlainHttp() {
-    awaitTls("prefer", "prefer", true);
-    assertThat(curl("http://192.0.2.31:7480/api/v1/databases")).isEqualTo("403");
-  }
-
-  @Test
-  @Order(38)
-  void theClusterGoesBackAndNoSessionHasEnded() {
-    goBack();
-    assertThat(query(primary, SLEEPER)).isEqualTo(session);
-  }
-
-  private void goBack() {
-    hosts.run(B, "regent pause");
-    NODES.forEach(node -> hosts.run(node, "mv %1$s.open %1$s".formatted(CLUSTER_FILE)));
-    restart(B, C, W);
-    hosts.await(B, "regent resume");
-    assertThat(awaitReplication()).containsPattern("(?m)^open: this cluster is not secured");
-    assertThat(hosts.run(B, "ss -ltn")).contains(":7480").doesNotContain(":7481");
   }
 }

@@ -3,6 +3,7 @@ package dev.regent.simulation.systemd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.suite.SecurityEnable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,6 +31,7 @@ class SystemdUpgradeTest extends ObservedCluster {
       hosts.copy(current, node, "current.deb");
     }
     create();
+    assertRefusedUntilSecured();
 
     // systemd complains about the previous release's guard, which runs in the service's group.
     var observed = observe("upgrade the package", this::upgrade).withoutCrash();
@@ -39,6 +41,21 @@ class SystemdUpgradeTest extends ObservedCluster {
         .hasSize(ALL.size())
         .allMatch(line -> line.contains(release) && line.endsWith("nothing"));
     observed.withShortGap();
+  }
+
+  private void assertRefusedUntilSecured() {
+    hosts.run(A, "regent pause");
+    for (NodeId node : ALL) {
+      hosts.run(node, "sed -Ei '%s' %s".formatted(SecuredMachines.WITHOUT_KEYS, CLUSTER_FILE));
+      hosts.run(node, "systemctl restart regent");
+    }
+    hosts.await(A, "regent resume");
+    for (NodeId node : List.of(A, W)) {
+      assertRefused(hosts.attempt(node, "dpkg --install current.deb"), "regent security enable");
+      assertThat(hosts.run(node, "regent version")).contains("0.5.0");
+    }
+    SecurityEnable.run(hosts, List.of(A, B, W), "");
+    awaitRedundant();
   }
 
   /** Follows the steps of docs/operations/upgrades.md. */

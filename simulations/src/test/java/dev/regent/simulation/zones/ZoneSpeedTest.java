@@ -2,12 +2,11 @@ package dev.regent.simulation.zones;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.demo.ArchivedClasses;
 import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.cluster.HttpNodes;
 import dev.regent.simulation.harness.control.ClusterStatus;
 import dev.regent.simulation.harness.control.RedundancyWatch;
 import dev.regent.simulation.harness.faults.HostOperation;
@@ -21,9 +20,6 @@ import dev.regent.simulation.harness.probes.Writer;
 import dev.regent.simulation.script.ZoneLayout;
 import dev.regent.simulation.suite.OrderedSteps;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -206,18 +202,15 @@ class ZoneSpeedTest {
   }
 
   private long silenceAt(NodeId voter) {
-    URI node = cluster.cluster().plan().node(voter).http();
-    URI status = node.resolve("/api/v1/databases/" + ClusterPlan.DATABASE);
-    try (InputStream body = status.toURL().openStream()) {
-      JsonNode voters = new ObjectMapper().readTree(body).path("voters");
-      return voters
-          .valueStream()
-          .filter(one -> one.path("node").asText().equals(voter.name()))
-          .mapToLong(one -> one.at("/slot/silentMs").asLong())
-          .sum();
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    }
+    ClusterPlan plan = cluster.cluster().plan();
+    return new HttpNodes(plan)
+        .statusJson(plan.api(plan.node(voter)))
+        .orElseThrow()
+        .path("voters")
+        .valueStream()
+        .filter(one -> one.path("node").asText().equals(voter.name()))
+        .mapToLong(one -> one.at("/slot/silentMs").asLong())
+        .sum();
   }
 
   /** Commits need the primary's neighbor only if a single standby is left in the other zone. */

@@ -45,6 +45,11 @@ public final class ValueFormats {
         : HOST.matcher(text).matches() || isIpv6OfOneMachine(text);
   }
 
+  /** Whether a host is a loopback address by its spelling. A name might resolve to anything. */
+  public static boolean isLoopback(String host) {
+    return host.matches("localhost|::1|127(\\.[0-9]+){3}");
+  }
+
   public static boolean isPort(long number) {
     return number >= 1 && number <= 65535;
   }

@@ -109,8 +109,7 @@ final class Remedies {
    * the cluster is secured, which the ledger does not record.
    */
   private static String invite(String what, String option) {
-    return "add a %s with regent invite%s --zone ZONE (regent add-node in an unsecured cluster)"
-        .formatted(what, option);
+    return "add a %s with regent invite%s --zone ZONE ".formatted(what, option);
   }
 
   private boolean isAccepted(Command command) {

@@ -1,5 +1,7 @@
 package dev.regent.agent.engine.postgres;
 
+import dev.regent.agent.engine.postgres.server.ServerTls;
+
 import com.google.errorprone.annotations.CompileTimeConstant;
 import dev.regent.agent.engine.postgres.hba.HbaRules;
 import dev.regent.agent.engine.postgres.hba.HbaText;
@@ -26,8 +28,8 @@ import java.util.Optional;
  * Prepares a running PostgreSQL server for Regent, and undoes that, without a restart.
  *
  * <p><b>Guarantees.</b> The server keeps using its own configuration files. Apart from {@link
- * #keepInFile}, Regent only adds marked lines to them, which admit its roles and include a file
- * that does not exist yet. If another tool starts the server in the meantime, it starts as before.
+ * #keepInFile}, Regent only adds marked lines to them, which admit its roles and include files
+ * in the run directory. If another tool starts the server after a reboot, it starts as before.
  * Each step can be repeated.
  */
 public final class Adoption {
@@ -83,10 +85,15 @@ public final class Adoption {
     bringHere(own);
     String rules = HbaText.own(addresses.all());
     write(own.hba(), ManagedLines.first(read(own.hba()), rules));
-    if (writable) {
-      String dynamic = "include_if_exists = " + Quote.setting(layout.dynamic().toString());
-      write(own.config(), ManagedLines.last(read(own.config()), dynamic + "\n"));
-    }
+    String lines = including(new ServerTls(settings).prepareAdoption(files));
+    write(
+        own.config(),
+        ManagedLines.last(
+            read(own.config()), writable ? lines + including(layout.dynamic()) : lines));
+  }
+
+  private static String including(Path file) {
+    return "include_if_exists = " + Quote.setting(file.toString()) + "\n";
   }
 
   /**
@@ -279,8 +286,8 @@ public final class Adoption {
   private void bringHere(ServerFiles own) throws IOException {
     Path config = layout.data().resolve("postgresql.conf");
     if (!isSame(own.config(), config)) {
-      String include = "include_if_exists = " + Quote.setting(own.config().toString()) + "\n";
-      replace(config, "# The settings from before Regent, which go on:\n" + include);
+      
+      replace(config, "# The settings from before Regent, which go on:\n" + including(own.config()));
     }
     if (!isSame(own.hba(), layout.userRules())) {
       replace(layout.userRules(), rules(own.hba()));

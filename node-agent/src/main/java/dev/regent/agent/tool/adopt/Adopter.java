@@ -134,6 +134,9 @@ public final class Adopter implements Takeover {
   private List<Finding> ofStandby(NodeTags tags, List<Adoption.Neighbour> others)
       throws IOException {
     List<Finding> findings = new ArrayList<>(ReplayCheck.findings(sql, facts, tags));
+    if (settings.security().filter(it -> it.tls().isRequired()).isEmpty()) {
+      findings.addAll(ReplayCheck.ofRequiredTls(sql));
+    }
     for (Adoption.Neighbour other : others) {
       if (other.writable() && tags.mayLead()) {
         findings.addAll(

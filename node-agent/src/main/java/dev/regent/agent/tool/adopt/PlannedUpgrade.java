@@ -2,9 +2,7 @@ package dev.regent.agent.tool.adopt;
 
 import dev.regent.agent.daemon.startup.InstalledServers;
 import dev.regent.agent.engine.postgres.layout.PostgresSettings;
-import dev.regent.agent.engine.postgres.layout.ServerSecurity;
 import dev.regent.agent.engine.postgres.layout.Versions;
-import dev.regent.config.settings.PostgresTls;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -38,11 +36,7 @@ public record PlannedUpgrade(int to, Optional<Path> binaries) {
     // The postgres-tls values "require" and "verify-full" need channel binding, which the libpq of
     // version 12 does not have.
     if (major < Versions.OLDEST
-        && settings
-            .security()
-            .map(ServerSecurity::tls)
-            .filter(List.of(PostgresTls.REQUIRE, PostgresTls.VERIFY_FULL)::contains)
-            .isPresent()) {
+        && settings.security().filter(it -> it.tls().isRequired()).isPresent()) {
       return List.of(
           Finding.obstacle("PostgreSQL %d cannot replicate with this postgres-tls".formatted(major))
               .endedBy("set postgres-tls = offer until the upgrade is complete"));

@@ -56,15 +56,18 @@ final class ReplayCheck {
           Finding.obstacle("this delayed standby has not replayed the creation of Regent's roles")
               .endedBy("adopt the primary, and run this again when the delay has passed"));
     }
-    for (List<String> mode : sql.rows(TLS_MODE, TLS_REQUIRED)) {
-      findings.add(
-          Finding.warning(
-                  "Regent replaces primary_conninfo with its sslmode=%s, and requires TLS for"
-                          .formatted(mode.getFirst())
-                      + " replication only in a secured cluster")
-              .endedBy("secure the cluster; see docs/security.md"));
-    }
     return findings;
+  }
+
+  /** Warns if the standby requires TLS. Call it only if Regent's replication does not. */
+  static List<Finding> ofRequiredTls(PlainSql sql) throws IOException {
+    return sql.rows(TLS_MODE, TLS_REQUIRED).stream()
+        .map(mode ->
+            Finding.warning(
+                    "Regent replaces primary_conninfo with its sslmode=%s, and does not require TLS"
+                        .formatted(mode.getFirst()))
+                .endedBy("set postgres-tls = verify-full on all nodes"))
+        .toList();
   }
 
   private static Optional<Finding> ofDelay(Duration now, NodeTags tags) {

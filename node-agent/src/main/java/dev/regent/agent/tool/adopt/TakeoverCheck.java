@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -27,7 +28,18 @@ record TakeoverCheck(
   private static final long MOST_LAG_BYTES = 16L << 20;
 
   List<Finding> findings() {
-    return Stream.of(found(), changes(), costs(), obstacles()).flatMap(List::stream).toList();
+    return Stream.of(found(), changes(), costs(), certificate(), obstacles())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private List<Finding> certificate() {
+    Path file = Path.of(facts.setting("ssl_cert_file"));
+    Optional<String> own =
+        Optional.of(file.toString())
+            .filter(
+                _ -> facts.setting("ssl").equals("on") && !file.startsWith(wanted.runDirectory()));
+    return wanted.security().flatMap(it -> CertificateCheck.of(it.tls(), own)).stream().toList();
   }
 
   private List<Finding> found() {

@@ -31,14 +31,14 @@ final class KeyChecks {
   private KeyChecks() {}
 
   /**
-   * Checks this machine's key, and a handshake with each other node. Returns nothing in an
-   * unsecured cluster. {@link PortChecks} reports unreachable nodes.
+   * Checks this machine's key, and a handshake with each other node. {@link PortChecks} reports
+   * unreachable nodes.
    */
   static List<Diagnosis> all(LoadResult.Loaded settings) {
     try {
       Optional<MemberTls> tls = NodeKey.tls(settings, (who, key) -> {});
       if (tls.isEmpty()) {
-        return List.of();
+        return settings.cluster().lackOfKeys().map(it -> Diagnosis.bad(OWN, it)).stream().toList();
       }
       NodeSettings self = settings.cluster().node(settings.local().self()).orElseThrow();
       List<Diagnosis> findings = new ArrayList<>();

@@ -113,8 +113,8 @@ final class KeyMappings {
         "create_replica_methods create_replica_method pgbackrest barman wal_e");
     add(MANUAL, "Each member's own recovery_conf replaces this one.", "postgresql.recovery_conf");
     add(
-        MANUAL,
-        "Replication verifies certificates only in a secured cluster: docs/security.md",
+        UNNEEDED,
+        "After regent security enable, replication verifies the servers' certificates.",
         "postgresql.authentication.replication.sslmode");
     add(MANUAL, "To keep each commit in two sites, give each node a zone: docs/zones.md", "site");
     add(MANUAL, "Set up a second site: docs/second-site.md", DCS + "standby_cluster");

@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 record PatroniAddress(List<String> hosts, int port) {
   private static final Pattern ADDRESS =
       Pattern.compile("([-\\w.*:,%\\[\\] ]*?)(?::([0-9]{1,5}))?");
-  private static final Pattern LOOPBACK = Pattern.compile("localhost|::1|127\\..*");
 
   static Optional<PatroniAddress> read(PatroniFile file, String path, int defaultPort)
       throws Unreadable {
@@ -33,7 +32,9 @@ record PatroniAddress(List<String> hosts, int port) {
 
   /** Returns the hosts by which another machine can reach this one. */
   Stream<String> remoteHosts() {
-    return hosts.stream().filter(ValueFormats::isHost).filter(LOOPBACK.asMatchPredicate().negate());
+    return hosts.stream()
+        .filter(ValueFormats::isHost)
+        .filter(host -> !ValueFormats.isLoopback(host));
   }
 
   boolean listensEverywhere() {

@@ -1,7 +1,10 @@
 package dev.regent.agent.tool.setup;
 
+import dev.regent.agent.engine.postgres.layout.RolePasswords;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.NodeRole;
+import dev.regent.config.settings.local.EngineKind;
+import dev.regent.config.settings.local.JournalSettings;
 import dev.regent.controller.tls.Authority;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.protocol.DatabaseName;
@@ -21,6 +24,7 @@ import java.util.function.Consumer;
 
 /**
  * Gives keys to the nodes of an unsecured cluster, and a certificate authority to its data nodes.
+ * Before a cluster's first start, it also gives them the passwords, and turns on verified TLS.
  *
  * <p><b>Guarantees.</b> No configuration file changes until all nodes have connected and role
  * changes are paused. If any node cannot write its files, all nodes restore theirs. If a node
@@ -35,6 +39,12 @@ public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> s
   public interface Pause {
     /** Returns once every agent obeys the pause. */
     void begin() throws SetupRefused;
+  }
+
+  /** Returns whether this node's daemon is known never to have run. */
+  public boolean isNew() {
+    return settings.local().journal() instanceof JournalSettings.Sqlite(String file)
+        && !Files.exists(Path.of(file));
   }
 
   /**
@@ -77,11 +87,24 @@ public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> s
               new ClusterDraft(
                   database, Optional.empty(), List.of(own.describe(address.getAddress()))));
       Offer offer =
-          new Offer(
-              database, section(cluster), Optional.empty(), Optional.of(authority(own)), false);
+          new Offer(database, section(cluster), passwords(), Optional.of(authority(own)), false);
       pause.begin();
       prepare(own, gathering.guests(), offer);
     }
+  }
+
+  /** Returns new passwords, unless the operator has made them. */
+  private Optional<RolePasswords> passwords() {
+    return isNew() && !Files.exists(Path.of(settings.local().secrets().agentPasswordFile()))
+        ? Optional.of(Origin.newPasswords())
+        : Optional.empty();
+  }
+
+  /** Running standbys must keep streaming while the servers get their certificates one by one. */
+  private String postgresTls() {
+    boolean isPostgres =
+        settings.local().postgres().stream().allMatch(one -> one.engine() == EngineKind.POSTGRESQL);
+    return isNew() && isPostgres ? "verify-full" : "offer";
   }
 
   private Authority authority(UnsecuredNode own) throws IOException {
@@ -103,7 +126,8 @@ public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> s
       }
       keys.append("    %s = \"%s\"\n".formatted(machine.name(), machine.key().hex()));
     }
-    return "\nregent.cell.security {\n  keys {\n%s  }\n  postgres-tls = offer\n}\n".formatted(keys);
+    return "\nregent.cell.security {\n  keys {\n%s  }\n  postgres-tls = %s\n}\n"
+        .formatted(keys, postgresTls());
   }
 
   /**

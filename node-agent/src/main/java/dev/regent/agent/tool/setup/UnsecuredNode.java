@@ -1,10 +1,13 @@
 package dev.regent.agent.tool.setup;
 
 import dev.regent.agent.daemon.security.NodeKey;
+import dev.regent.agent.engine.postgres.layout.RolePasswords;
+import dev.regent.agent.linux.process.TraversableDirectories;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.load.TextFile;
 import dev.regent.config.settings.NodeSettings;
+import dev.regent.config.settings.local.SecretFiles;
 import dev.regent.controller.tls.Authority;
 import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
@@ -15,6 +18,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -27,7 +32,7 @@ final class UnsecuredNode implements JoinClient.Part {
   private final SharedFileName name;
   private final Path file;
   private final Path before;
-  private boolean hasWrittenAuthority;
+  private final List<Path> written = new ArrayList<>();
 
   UnsecuredNode(Path node, LoadResult.Loaded settings) throws SetupRefused {
     if (settings.cluster().security().isPresent()) {
@@ -53,6 +58,7 @@ final class UnsecuredNode implements JoinClient.Part {
   }
 
   MemberKey key() throws IOException {
+    TraversableDirectories.make(Path.of(settings.local().stateDirectory()));
     KeyMaker.make(NodeKey.file(settings.local()), self().id());
     return MemberKey.read(NodeKey.file(settings.local()));
   }
@@ -83,15 +89,17 @@ final class UnsecuredNode implements JoinClient.Part {
     if (offer.authority().isPresent()) {
       Authority authority = offer.authority().get();
       if (!Files.exists(secrets().resolve(Authority.FILE))) {
-        authority.write(Directories.create(secrets()));
-        hasWrittenAuthority = true;
+        authority.write(Directories.createPrivate(secrets()));
+        written.add(secrets().resolve(Authority.FILE));
       } else if (!Authority.read(secrets()).key().digest().equals(authority.key().digest())) {
         throw new IOException(
             "%s has another %s; move it away".formatted(secrets(), Authority.FILE));
       }
     }
-    String section = file.equals(node) ? offer.cluster() : name.fromOffered(offer.cluster());
-    new ClusterFile(file, Files.readString(file) + section).write();
+    if (offer.passwords().isPresent()) {
+      write(offer.passwords().get());
+    }
+    new ClusterFile(file, Files.readString(file) + name.fromOffered(offer.cluster())).write();
     switch (ConfigLoader.load(node)) {
       case LoadResult.Invalid invalid -> throw new IOException(invalid.message());
       case LoadResult.Loaded loaded when loaded.cluster().security().isEmpty() ->
@@ -100,11 +108,28 @@ final class UnsecuredNode implements JoinClient.Part {
     }
   }
 
+  private void write(RolePasswords passwords) throws IOException {
+    SecretFiles files = settings.local().secrets();
+    write(Path.of(files.agentPasswordFile()), passwords.superuser());
+    write(Path.of(files.replicationPasswordFile()), passwords.replication());
+    write(Path.of(files.rewindPasswordFile()), passwords.rewind());
+  }
+
+  private void write(Path secret, String password) throws IOException {
+    if (Files.exists(secret)) {
+      throw new IOException(
+          "%s exists only on some data nodes; copy it to all of them, or move it away"
+              .formatted(secret));
+    }
+    AtomicFile.secret(secret).create(password + "\n", Durability.DURABLE);
+    written.add(secret);
+  }
+
   @Override
   public void undo() throws IOException {
     Directories.rename(before, file);
-    if (hasWrittenAuthority) {
-      Files.delete(secrets().resolve(Authority.FILE));
+    for (Path secret : written) {
+      Files.delete(secret);
     }
   }
 }

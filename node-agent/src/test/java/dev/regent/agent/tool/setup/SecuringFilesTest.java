@@ -57,12 +57,17 @@ class SecuringFilesTest {
       Files.writeString(node, own + "\nregent.self = ${?regent.cell.security.postgres-tls}\n");
       assertThatThrownBy(this::enable).hasMessageContaining("still unsecured");
       assertOpen();
-      assertThat(NODES).noneMatch(this::hasAuthority);
+      assertThat(NODES)
+          .allSatisfy(name -> assertThat(file(name, "state/secrets")).isEmptyDirectory());
       Files.writeString(node, own);
     }
     enable();
 
     assertThat(NODES).filteredOn(this::hasAuthority).containsExactly("a", "b");
+    assertThat(file("b", "state/secrets/regent_repl.password"))
+        .hasSameTextualContentAs(file("a", "state/secrets/regent_repl.password"));
+    assertThat(file("w", "state/secrets")).isEmptyDirectory();
+    assertThat(file("a", "cell.conf")).content().contains("postgres-tls = verify-full");
     assertThat(NODES)
         .allSatisfy(name -> {
           assertThat(on(name).settings().cluster().security())

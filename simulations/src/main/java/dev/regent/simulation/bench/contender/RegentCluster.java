@@ -34,7 +34,7 @@ public final class RegentCluster implements Contender {
     this.release = release;
     ClusterPlan plan =
         stage.plan(terms(system.level(), system.mode())).withSettings(system.serverSettings());
-    this.cluster = new LocalCluster(plan.withKeys(), said -> {});
+    this.cluster = new LocalCluster(plan, said -> {});
   }
 
   private static ClusterPlan.Terms terms(Level level, Replicated mode) {

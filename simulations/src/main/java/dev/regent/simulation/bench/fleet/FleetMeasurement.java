@@ -44,10 +44,19 @@ public final class FleetMeasurement {
   private static final int WORTH_COMPILING = 50;
 
   /**
-   * The address of the simulated node b. The lab's host a gets it in addition to its own address,
-   * because that host runs both simulated data nodes.
+   * The simulated nodes have no keys, so the cluster must use loopback addresses (C1). The lab's
+   * host a has those of both data nodes.
    */
-  private static final String SECOND_ADDRESS = "192.0.2.13";
+  private static final FleetFiles.Addresses ADDRESSES =
+      new FleetFiles.Addresses("127.1.0.1", "127.1.0.2", "127.1.0.3");
+
+  /** Makes a loopback address reachable from the other host. */
+  private static final String ROUTE =
+      """
+      ip route flush table local 127.0.0.0/8
+      echo 1 >/proc/sys/net/ipv4/conf/eth0/route_localnet
+      ip address add $0/24 dev eth0 scope global
+      """;
 
   private final LabHosts stage;
   private final Order order;
@@ -91,13 +100,10 @@ public final class FleetMeasurement {
   private FleetCost.Measured measure() throws IOException {
     ClusterFiles.claim(stage.place());
     Path root = stage.place().root();
-    stage.run(hosts, List.of("ip", "addr", "add", SECOND_ADDRESS + "/24", "dev", "eth0"), "");
-    Path configuration =
-        new FleetFiles(
-                order.databases(),
-                new FleetFiles.Addresses(
-                    stage.address(hosts), SECOND_ADDRESS, stage.address(stage.witness())))
-            .write(root);
+    stage.run(hosts, List.of("sh", "-ec", ROUTE, ADDRESSES.a()), "");
+    stage.run(hosts, List.of("sh", "-ec", ROUTE, ADDRESSES.b()), "");
+    stage.run(stage.witness(), List.of("sh", "-ec", ROUTE, ADDRESSES.w()), "");
+    Path configuration = new FleetFiles(order.databases(), ADDRESSES).write(root);
     MonotonicTime begin = ProbeClock.now();
     Process witness = startWitness(configuration, root.resolve("witness.log"));
     try (HostsProcess simulated = startHosts(configuration, root.resolve("hosts.log"))) {
@@ -154,7 +160,7 @@ public final class FleetMeasurement {
       FleetCost.Rest rest = rest(witness, simulated);
       long lag = simulated.progress().map(FleetProgress::lagMs).orElse(0L);
       long before = ProcessUse.of(witness).cpuTicks();
-      stage.run(hosts, List.of("nft", "-f", "-"), dead(stage.address(hosts)));
+      stage.run(hosts, List.of("nft", "-f", "-"), dead(ADDRESSES.a()));
       simulated.strike();
       Await.holds(FAILOVER_LIMIT, () -> hasMoved(simulated, order.databases()));
       long cpuMs = (ProcessUse.of(witness).cpuTicks() - before) * ProcessUse.TICK_MILLIS;

@@ -131,8 +131,21 @@ public final class ClusterFiles {
     for (NodePlan spare : plan.nodes()) {
       if (plan.spares().contains(spare.id())) {
         List<NodePlan> known = Stream.concat(plan.founders().stream(), Stream.of(spare)).toList();
-        Files.writeString(plan.root().resolve(clusterFile(spare)), cluster(known));
+        Files.writeString(
+            plan.root().resolve(clusterFile(spare)),
+            cluster(plan.secured() ? plan.nodes() : known));
       }
+    }
+  }
+
+  /**
+   * Adds the spares to the file of a cluster that has formed. A node follows only listed servers.
+   */
+  void listSpares() {
+    try {
+      Files.writeString(plan.root().resolve(CLUSTER), cluster(plan.nodes()));
+    } catch (IOException failed) {
+      throw new CannotStart("cannot list the spare nodes: " + failed.getMessage(), failed);
     }
   }
 
@@ -221,7 +234,8 @@ public final class ClusterFiles {
     """
         .formatted(
             plan.terms().profile().word(),
-            nodes.stream().map(ClusterFiles::address).collect(Collectors.joining()),
+            (plan.secured() ? plan.nodes() : nodes)
+                .stream().map(ClusterFiles::address).collect(Collectors.joining()),
             plan.secured() ? new NodeKeys(plan).text() : "",
             ClusterPlan.DATABASE,
             voters,

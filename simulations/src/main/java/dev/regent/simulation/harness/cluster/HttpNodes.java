@@ -70,14 +70,17 @@ public final class HttpNodes {
   public Optional<JsonNode> statusJson() {
     Optional<JsonNode> first = Optional.empty();
     for (URI node : nodes) {
-      Optional<JsonNode> answer =
-          get(node, database).filter(json -> json.path("quorum").asBoolean());
+      Optional<JsonNode> answer = statusJson(node).filter(json -> json.path("quorum").asBoolean());
       if (answer.filter(HttpNodes::isLeaders).isPresent()) {
         return answer;
       }
       first = first.isPresent() ? first : answer;
     }
     return first;
+  }
+
+  public Optional<JsonNode> statusJson(URI node) {
+    return get(node, database);
   }
 
   private static boolean isLeaders(JsonNode json) {

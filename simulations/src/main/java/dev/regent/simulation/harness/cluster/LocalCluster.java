@@ -168,6 +168,9 @@ public final class LocalCluster implements ManagedCluster, AutoCloseable {
 
   /** Starts the spare nodes with the given command, and returns when they answer. */
   public void startSpares(DaemonStart command) {
+    if (plan.secured() && !plan.spares().isEmpty()) {
+      files.listSpares();
+    }
     plan.spares().forEach(spare -> start(plan.node(spare), command));
     plan.spares()
         .forEach(spare ->

@@ -18,6 +18,13 @@ import javax.net.ssl.SSLSocketFactory;
 
 /** The keys of a secured cluster's nodes. The user who started the cluster can read them all. */
 record NodeKeys(ClusterPlan plan) {
+  /** The harness has a client certificate, because a node's key ends with its membership. */
+  private static final NodeId OPERATOR = new NodeId("operator");
+
+  private Path operatorFile() {
+    return plan.secrets().resolve("operator.pem");
+  }
+
   private static Path file(NodePlan node) {
     return node.files().state().resolve(MemberKey.FILE);
   }
@@ -27,7 +34,8 @@ record NodeKeys(ClusterPlan plan) {
     if (!Files.exists(plan.secrets().resolve(Authority.FILE))) {
       Authority.make(plan.secrets()).write(plan.secrets());
     }
-    for (NodePlan node : plan.founders()) {
+    KeyMaker.make(operatorFile(), OPERATOR);
+    for (NodePlan node : plan.nodes()) {
       KeyMaker.make(file(node), node.id());
     }
   }
@@ -35,31 +43,34 @@ record NodeKeys(ClusterPlan plan) {
   /** Returns the security settings for the shared configuration file. */
   String text() throws IOException {
     return digests().entrySet().stream()
-        .map(entry -> "    %s = \"%s\"%n".formatted(entry.getKey(), entry.getValue().hex()))
-        .collect(
-            Collectors.joining(
-                "", "  security.keys {\n", "  }\n  security.postgres-tls = verify-full\n"));
+            .map(entry -> "    %s = \"%s\"%n".formatted(entry.getKey(), entry.getValue().hex()))
+            .collect(
+                Collectors.joining(
+                    "", "  security.keys {\n", "  }\n  security.postgres-tls = verify-full\n"))
+        + "  security.clients.%s = \"admin %s\"%n"
+            .formatted(OPERATOR, MemberKey.read(operatorFile()).digest().hex());
   }
 
   private SortedMap<NodeId, KeyDigest> digests() throws IOException {
     SortedMap<NodeId, KeyDigest> digests = new TreeMap<>();
-    for (NodePlan node : plan.founders()) {
+    for (NodePlan node : plan.nodes()) {
       digests.put(node.id(), MemberKey.read(file(node)).digest());
     }
     return digests;
   }
 
-  /** Returns sockets to the given node that authenticate with the first data node's key. */
+  /** Returns sockets to the given node that authenticate as an administrator. */
   SSLSocketFactory way(URI node) throws IOException {
-    NodePlan first = plan.dataNodes().getFirst();
-    ClusterSecurity security = new ClusterSecurity(digests(), new TreeMap<>());
+    MemberKey key = MemberKey.read(operatorFile());
+    SortedMap<NodeId, KeyDigest> digests = digests();
+    digests.put(OPERATOR, key.digest());
+    ClusterSecurity security = new ClusterSecurity(digests, new TreeMap<>());
     NodeId called =
-        plan.founders().stream()
+        plan.nodes().stream()
             .filter(one -> one.address().equals(node.getHost()))
             .map(NodePlan::id)
             .findFirst()
             .orElseThrow(() -> new IOException("no node of this cluster is at " + node));
-    return MemberTls.of(first.id(), MemberKey.read(file(first)), () -> security, (who, key) -> {})
-        .socketsTo(called);
+    return MemberTls.of(OPERATOR, key, () -> security, (_, _) -> {}).socketsTo(called);
   }
 }

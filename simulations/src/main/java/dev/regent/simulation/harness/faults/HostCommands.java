@@ -4,6 +4,7 @@ import dev.regent.agent.linux.process.Killer;
 import dev.regent.agent.linux.process.Libc;
 import dev.regent.agent.linux.process.ProcessStat;
 import dev.regent.agent.linux.process.Processes;
+import dev.regent.controller.tls.MemberKey;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.cluster.ClusterDirectory;
 import dev.regent.simulation.harness.cluster.ClusterFiles;
@@ -209,7 +210,7 @@ public final class HostCommands {
   private void loseJournal(NodeId node) {
     Path state = directory().files(node.name()).state();
     powerOff(node);
-    empty(state);
+    empty(state, MemberKey.FILE);
   }
 
   private void rejoin(NodeId node) {
@@ -300,10 +301,12 @@ public final class HostCommands {
         });
   }
 
-  private static void empty(Path directory) {
+  private static void empty(Path directory, String... kept) {
     try (Stream<Path> entries = Files.list(directory)) {
       for (Path entry : entries.toList()) {
-        ClusterFiles.deleteTree(entry);
+        if (Stream.of(kept).noneMatch(entry::endsWith)) {
+          ClusterFiles.deleteTree(entry);
+        }
       }
     } catch (IOException failed) {
       throw new DrillFailed("cannot empty %s: %s".formatted(directory, failed), failed);

@@ -135,7 +135,7 @@ public record ClusterShape(
         ownSettings(),
         Optional.of(Topology.network()),
         List.of(),
-        false,
+        true,
         spares);
   }
 

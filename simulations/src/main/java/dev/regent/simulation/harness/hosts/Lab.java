@@ -61,8 +61,7 @@ public final class Lab {
         stage -> {
           PostgresBinaries programs = image.map(HostImage::programs).orElseGet(stage::programs);
           ClusterPlan plan = shape.plan(stage.network().topology(), stage.place(), programs);
-          LocalCluster cluster =
-              new LocalCluster(site.secured() ? plan.withKeys() : plan, site.say());
+          LocalCluster cluster = new LocalCluster(plan, site.say());
           stage.endFirst(cluster::close);
           return new Lab(shape, stage, cluster).begin(image, work);
         });

@@ -15,18 +15,13 @@ import java.util.function.Consumer;
  * @param id the lab's ID, which no other running lab may use
  * @param directory the directory for its files, unless PostgreSQL's user cannot access it
  * @param installation the package that the nodes run, or empty for this work tree
- * @param secured whether the nodes use TLS and accept only each other
  */
 public record LabSetup(
-    String id,
-    Path directory,
-    Optional<Installation> installation,
-    boolean secured,
-    Consumer<String> say) {
+    String id, Path directory, Optional<Installation> installation, Consumer<String> say) {
 
   /** Creates the setup of a lab whose nodes run this work tree. */
   public LabSetup(String id, Path directory, Consumer<String> say) {
-    this(id, directory, Optional.empty(), false, say);
+    this(id, directory, Optional.empty(), say);
   }
 
   /** Reads the setup from the command line. */
@@ -41,7 +36,6 @@ public record LabSetup(
         id,
         base.resolve(".regent").resolve("lab-" + id),
         Installation.of(words, base),
-        words.has("--secured"),
         screen::say);
   }
 

@@ -54,7 +54,7 @@ public final class LaunchedCluster implements ManagedCluster {
 
   private final Launcher hosts;
   private final Layout layout;
-  private final String url;
+
   private final HttpNodes http;
 
   /**
@@ -68,47 +68,46 @@ public final class LaunchedCluster implements ManagedCluster {
     public static final Layout INSTALLED = new Layout("/var/lib/postgresql/regent/orders", 5432);
   }
 
-  private LaunchedCluster(Launcher hosts, Layout layout, String url, HttpNodes.Tls tls) {
+  private LaunchedCluster(Launcher hosts, Layout layout, HttpNodes.Tls tls) {
     this.hosts = hosts;
     this.layout = layout;
-    this.url = url;
     this.http = new HttpNodes(nodes().stream().map(this::api).toList(), DATABASE, tls);
   }
 
-  /** Returns a cluster without node keys. It need not be running yet. */
-  public static LaunchedCluster open(Launcher hosts, Layout layout, int httpPort) {
+  /** Returns a cluster whose nodes need not have keys yet. It can reach only their servers. */
+  public static LaunchedCluster ofServers(Launcher hosts, Layout layout) {
     return new LaunchedCluster(
         hosts,
         layout,
-        "http://%s:" + httpPort,
         node -> {
-          throw new IOException("an open cluster has no TLS");
+          throw new IOException("the nodes' keys are unknown");
         });
   }
 
-  /** Returns a cluster that {@code regent setup} made. Requests use the first data node's key. */
+  /** Returns a cluster that {@code regent setup} made. */
   public static LaunchedCluster secured(Launcher hosts) throws IOException {
-    List<NodeId> nodes = nodes(hosts);
+    return ofServers(hosts, Layout.INSTALLED).withKeysIn("/var/lib/regent");
+  }
+
+  /** Returns this cluster with the keys of its machines. Requests use the first data node's key. */
+  public LaunchedCluster withKeysIn(String stateDirectory) throws IOException {
     SortedMap<NodeId, KeyDigest> digests = new TreeMap<>();
-    for (NodeId node : nodes) {
-      digests.put(node, key(hosts, node).digest());
+    for (NodeId node : nodes()) {
+      digests.put(node, key(node, stateDirectory).digest());
     }
     ClusterSecurity security = new ClusterSecurity(digests, new TreeMap<>());
-    NodeId first = nodes.getFirst();
-    MemberTls tls = MemberTls.of(first, key(hosts, first), () -> security, (_, _) -> {});
+    NodeId first = nodes().getFirst();
+    MemberTls tls = MemberTls.of(first, key(first, stateDirectory), () -> security, (_, _) -> {});
     Map<String, SSLSocketFactory> sockets = new TreeMap<>();
-    for (NodeId node : nodes) {
+    for (NodeId node : nodes()) {
       sockets.put(urlHost(hosts, node), tls.socketsTo(node));
     }
     return new LaunchedCluster(
-        hosts,
-        Layout.INSTALLED,
-        "https://%s:7481",
-        node -> Objects.requireNonNull(sockets.get(node.getHost())));
+        hosts, layout, node -> Objects.requireNonNull(sockets.get(node.getHost())));
   }
 
-  private static MemberKey key(Launcher hosts, NodeId node) throws IOException {
-    return MemberKey.read(hosts.file(node, "/var/lib/regent/" + MemberKey.FILE));
+  private MemberKey key(NodeId node, String stateDirectory) throws IOException {
+    return MemberKey.read(hosts.file(node, stateDirectory + "/" + MemberKey.FILE));
   }
 
   private static List<NodeId> nodes(Launcher hosts) {
@@ -147,7 +146,7 @@ public final class LaunchedCluster implements ManagedCluster {
   }
 
   private URI api(NodeId node) {
-    return URI.create(url.formatted(urlHost(hosts, node)));
+    return URI.create("https://%s:7481".formatted(urlHost(hosts, node)));
   }
 
   @Override

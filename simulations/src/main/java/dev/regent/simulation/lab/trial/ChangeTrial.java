@@ -7,6 +7,7 @@ import dev.regent.protocol.ProtectionMode;
 import dev.regent.simulation.harness.cluster.ClusterPlan;
 import dev.regent.simulation.harness.cluster.DaemonCommand;
 import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.cluster.NodePlan;
 import dev.regent.simulation.harness.control.Scene;
 import dev.regent.simulation.harness.hosts.ClusterShape;
 import dev.regent.simulation.harness.hosts.Lab;
@@ -21,7 +22,6 @@ import dev.regent.simulation.lab.trial.ChangeImpact.Effect;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Changes a running cluster until both original data nodes are replaced, while clients write. */
@@ -127,13 +127,13 @@ public final class ChangeTrial {
 
   /** Runs a command through the command line, on a client's host. */
   private String order(String words) {
-    String nodes =
-        cluster.plan().urls().stream().map(Object::toString).collect(Collectors.joining(","));
+    // This node stays in the cluster, so its key stays valid.
+    NodePlan own = cluster.plan().node(lab.shape().spares().getFirst());
     List<String> main =
         Stream.of(
                 Stream.of(Main.class.getName()),
                 Topology.words(words).stream(),
-                Stream.of("--url", nodes))
+                Stream.of("--config", own.files().configuration().toString()))
             .flatMap(part -> part)
             .toList();
     return Shell.run(

@@ -136,12 +136,7 @@ class OnlineUpgradeFaultsTest extends OnlineUpgradeDeployment {
 
   /** Returns a field of the upgrade in the status, or an empty text. */
   private String field(String name) {
-    return JsonObject.parse(
-            hosts
-                .attempt(
-                    W,
-                    "curl -sm 5 http://%s:7480/api/v1/databases/orders".formatted(hosts.address(W)))
-                .output())
+    return JsonObject.parse(hosts.attempt(W, curl("")).output())
         .filter(status -> status.is("quorum"))
         .flatMap(status -> status.object("upgrade"))
         .map(upgrade -> upgrade.shown(name))

@@ -24,7 +24,7 @@ class UpgradeFromNotifyScriptTest extends KeepalivedUpgradeSteps {
 
   @Override
   void startReplication() {
-    usePorts(1922, 7480);
+    usePort(1922);
     startPrimary(
         """
         restore_command = 'cp %s/%%f %%p'

@@ -26,7 +26,7 @@ class UpgradeWithPoolerTest extends OnlineUpgradeDeployment {
   protected void start(Path directory) throws IOException {
     deploy(directory, 17, 1, A, B);
     makeReplicable();
-    secure();
+
     query(
         A,
         "CREATE ROLE app LOGIN PASSWORD 'secret'; CREATE TABLE pooled (id int);"

@@ -94,6 +94,11 @@ public final class AdoptCommand extends ParsedCommand {
   }
 
   private static int run(LocalServer server, Arguments arguments, Terminal terminal) {
+    Optional<String> lackOfKeys = server.settings().cluster().lackOfKeys();
+    if (lackOfKeys.isPresent()) {
+      terminal.err().println("regent adopt: " + lackOfKeys.get());
+      return ExitCodes.FAILED;
+    }
     try {
       if (arguments.has(REPLACE.name())) {
         return replace(

@@ -67,7 +67,8 @@ public final class ImportCommand extends ParsedCommand {
           .out()
           .println(
               "Changes made with patronictl edit-config are not in these files. Compare them with"
-                  + " patronictl show-config.");
+                  + " patronictl show-config.\nWhen each machine has its files, run regent security"
+                  + " enable on a data node.");
       return ExitCodes.OK;
     } catch (IOException failed) {
       terminal.err().println("regent import: cannot write to --out: " + TextFile.reason(failed));

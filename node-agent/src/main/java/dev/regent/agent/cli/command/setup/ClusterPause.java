@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Pauses automatic failover in all database clusters while {@code regent security enable} restarts
@@ -38,7 +39,12 @@ final class ClusterPause implements Securing.Pause {
   @Override
   public void begin() throws SetupRefused {
     for (DatabaseSettings database : cluster.databases()) {
-      if (nodes().read(path(database.name())).filter(read -> read.json().is("paused")).isEmpty()) {
+      Optional<ClusterClient.Read> status = nodes().read(path(database.name()));
+      if (status.isEmpty()) {
+        // No daemon runs, so no role can change.
+        continue;
+      }
+      if (!status.get().json().is("paused")) {
         give("pause", database.name());
         paused.add(database.name());
       }

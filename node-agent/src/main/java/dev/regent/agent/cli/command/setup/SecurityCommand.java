@@ -45,9 +45,10 @@ public final class SecurityCommand extends ParsedCommand {
         new Syntax(
                 "security",
                 """
-                With enable, secure an open cluster while PostgreSQL keeps serving. Start on a
-                data node, which prints the command to run on the other nodes. Automatic failover
-                is paused while the daemons restart.
+                With enable, give keys, passwords and certificates to a cluster that you have
+                configured by hand. Start on a data node, which prints the command to run on the
+                other nodes. If the cluster is running, PostgreSQL keeps serving, and automatic
+                failover is paused while the daemons restart.
 
                 With authority, print the CA certificate with which clients can verify the data
                 nodes.
@@ -112,7 +113,7 @@ public final class SecurityCommand extends ParsedCommand {
     if (first.isPresent()) {
       String token = JoinTokenPrompt.read(first.get(), answers, arguments, terminal);
       securing.join(first.get(), JoinTokenPrompt.parse(token, first.get()));
-      restart(arguments, terminal);
+      finish(securing, arguments, terminal);
       return;
     }
     ClusterSettings cluster = securing.settings().cluster();
@@ -133,12 +134,26 @@ public final class SecurityCommand extends ParsedCommand {
       pause.end();
       throw failed;
     }
-    restart(arguments, terminal);
+    finish(securing, arguments, terminal);
     pause.end();
-    terminal
-        .out()
-        .println(
-            "Secured. Replication does not require TLS yet; see postgres-tls in docs/security.md.");
+    if (!securing.isNew()) {
+      terminal
+          .out()
+          .println(
+              "Secured. Replication does not require TLS yet; see postgres-tls in docs/security.md.");
+    }
+  }
+
+  private static void finish(Securing securing, Arguments arguments, Terminal terminal)
+      throws IOException {
+    if (securing.isNew()) {
+      terminal
+          .out()
+          .println(
+              "This node is secured. Start its daemon, or run regent adopt if it has a server.");
+    } else {
+      restart(arguments, terminal);
+    }
   }
 
   /**

@@ -1,26 +1,19 @@
 package dev.regent.agent.cli.command.status;
 
 import dev.regent.agent.cli.ExitCodes;
-import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.DatabaseSelection;
-import dev.regent.agent.cli.client.HttpTransport;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.command.DatabaseCommand;
 import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.cli.terminal.Table;
 import dev.regent.agent.cli.terminal.Text;
-import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 
 /** {@code regent status}: shows the primary and the state of each node. */
 public final class StatusCommand extends DatabaseCommand {
-  private static final String OPEN =
-      "open: this cluster is not secured, so anyone who can reach its ports can control it; see"
-          + " regent help security";
-
   public StatusCommand() {
     super(
         new Syntax(
@@ -49,19 +42,9 @@ public final class StatusCommand extends DatabaseCommand {
     } else {
       List<String> ailing = ailing(request.nodes(), database, status.get().json());
       Text text = new StatusText(status.get().json(), ailing).text(request.terminal().columns());
-      print(text, status.get(), request.terminal());
+      request.terminal().print(text);
     }
     return code(status.get());
-  }
-
-  /**
-   * Returns whether to warn that the cluster is unsecured, given the node that has served the
-   * status. Plain HTTP means that it is, because a secured cluster never serves its status that
-   * way. The warning is omitted if the node was reached at a loopback address.
-   */
-  static boolean isOpen(URI node) {
-    return "http".equals(node.getScheme())
-        && !HttpTransport.host(node).matches("127\\..*|\\[::1]|localhost");
   }
 
   /**
@@ -104,13 +87,9 @@ public final class StatusCommand extends DatabaseCommand {
     if (request.json()) {
       request.terminal().printJson(several.list().body());
     } else {
-      print(table.lines(), several.list(), request.terminal());
+      request.terminal().print(table.lines());
     }
     return code(several.list());
-  }
-
-  private static void print(Text text, ClusterClient.Read read, Terminal terminal) {
-    terminal.print(isOpen(read.node()) ? text.blankLine().line(OPEN) : text);
   }
 
   private static int code(ClusterClient.Read read) {

@@ -37,6 +37,7 @@ public record ServerTls(PostgresSettings settings) {
   private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
   private static final String OWN = "server.pem";
   private static final String AUTHORITY = "authority.crt";
+  private static final String FIXED = "tls.conf";
 
   private PostgresTls mode() {
     return settings.security().map(ServerSecurity::tls).orElse(PostgresTls.OFF);
@@ -54,6 +55,20 @@ public record ServerTls(PostgresSettings settings) {
     ServerSecurity security = settings.security().get();
     files.writeIfDifferent(Path.of(file(OWN)), security.issueCertificate());
     files.writeIfDifferent(Path.of(file(AUTHORITY)), security.authorities().certificates());
+    files.writeIfDifferent(
+        Path.of(file(FIXED)),
+        fixed().entrySet().stream()
+            .map(one -> "%s = %s\n".formatted(one.getKey(), Quote.setting(one.getValue())))
+            .collect(Collectors.joining()));
+  }
+
+  /**
+   * Writes the files for a server that Regent has not started, and returns the one that its
+   * configuration must include to get the {@link #fixed} settings. A reboot removes all of them.
+   */
+  public Path prepareAdoption(PostgresFiles files) throws IOException {
+    writeFiles(files);
+    return Path.of(file(FIXED));
   }
 
   /** Gives another server on this node the same key and certificate. */

@@ -85,6 +85,17 @@ class DoctorCommandTest {
   }
 
   @Test
+  void onlyAClusterOnLoopbackAddressesMayLackKeys() throws IOException {
+    assertThat(doctor().out()).doesNotContain("no node keys");
+    Path file = directory.resolve("node.conf");
+    Files.writeString(
+        file,
+        Files.readString(file).replace("witness, host = 127.0.0.1", "witness, host = w.test"));
+
+    assertThat(doctor().out()).containsPattern("(?m)^BAD +key +this cluster has no node keys");
+  }
+
+  @Test
   void aMachineThatMeetsEveryRequirementPasses() throws IOException {
     install("17.6");
     makePasswords();

@@ -7,7 +7,6 @@ import dev.regent.agent.cli.Cli;
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.ScriptedNode;
 import dev.regent.agent.cli.client.JsonObject;
-import java.net.URI;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -55,13 +54,6 @@ class StatusCommandTest {
             a      data                  this node     3.17      2.9 for 3.5 s
             b      data                  -             -         -
             """);
-  }
-
-  @Test
-  void anUnsecuredClusterOnTheNetworkIsCalledOpen() {
-    assertThat(StatusCommand.isOpen(URI.create("http://10.0.0.1:7480"))).isTrue();
-    assertThat(StatusCommand.isOpen(URI.create("https://10.0.0.1:7481"))).isFalse();
-    assertThat(StatusCommand.isOpen(URI.create("http://127.0.0.11:7480"))).isFalse();
   }
 
   @Test
