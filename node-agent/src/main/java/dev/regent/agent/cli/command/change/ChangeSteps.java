@@ -17,6 +17,12 @@ import java.util.function.IntSupplier;
 public record ChangeSteps(OutcomeReporter outcome, String path) {
   private static final Duration TIMEOUT = Duration.ofDays(2);
 
+  /**
+   * How long to wait until a node can be spared. Right after the previous step, the witness or the
+   * standby that is to confirm commits in its place has yet to catch up.
+   */
+  private static final Duration SETTLING = Duration.ofSeconds(30);
+
   public int switchOver(JsonObject status, String target, IntSupplier then) {
     outcome.step("switchover", "switch over to " + target);
     return give(
@@ -32,6 +38,9 @@ public record ChangeSteps(OutcomeReporter outcome, String path) {
     }
     String node = nodes.getFirst().name();
     outcome.step("reinit", "reinitialize " + node);
+    String dryRun = new JsonBuilder().text("node", node).flag("dryRun", true).end();
+    new CommandCall(outcome, path + "/reinit", dryRun).untilFit(SETTLING.plus(outcome.elapsed()));
+
     return give(
         "reinit",
         new JsonBuilder().text("node", node),

@@ -4,7 +4,9 @@ import dev.regent.agent.cli.client.ApiRevision;
 import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.client.NodeReply;
+import dev.regent.agent.cli.command.Waiter;
 import dev.regent.agent.cli.command.change.OutcomeReporter.End;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToIntFunction;
@@ -48,6 +50,22 @@ public record CommandCall(OutcomeReporter outcome, String path, String body) {
   void reportZoneEffect() {
     if (outcome.request().nodes().command(path, body) instanceof NodeReply.Answered answer) {
       json(answer).text("zoneEffect").ifPresent(text -> outcome.step("zones", text));
+    }
+  }
+
+  /**
+   * Sends the command, which must be a dry run, and repeats it while it is refused because a node
+   * is unfit, until the calling command has run for the time {@code end}.
+   */
+  NodeReply untilFit(Duration end) {
+    Waiter waiter = outcome.waiterUntil(end);
+    while (true) {
+      NodeReply reply = outcome.request().nodes().command(path, body);
+      boolean isUnfit =
+          reply instanceof NodeReply.Answered answer && answer.error().equals("unfit");
+      if (!isUnfit || !waiter.pause()) {
+        return reply;
+      }
     }
   }
 

@@ -251,15 +251,8 @@ public final class RestartCommand extends DatabaseCommand {
      */
     private NodeReply trial(Step step, Duration end) {
       String body = body(step).flag("dryRun", true).end();
-      Waiter waiter = outcome.waiterUntil(end);
-      while (true) {
-        NodeReply reply = outcome.request().nodes().command(path + "/" + step.verb(), body);
-        boolean isUnfit =
-            reply instanceof NodeReply.Answered answer && answer.error().equals("unfit");
-        if (!isUnfit || !step.isSwitchover() || !waiter.pause()) {
-          return reply;
-        }
-      }
+      return new CommandCall(outcome, path + "/" + step.verb(), body)
+          .untilFit(step.isSwitchover() ? end : Duration.ZERO);
     }
 
     private Duration readyLimit() {
