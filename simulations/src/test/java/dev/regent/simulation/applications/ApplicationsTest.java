@@ -8,6 +8,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.simulation.demo.ArchivedClasses;
 import dev.regent.simulation.harness.hosts.CheckoutHosts;
 import dev.regent.simulation.harness.hosts.Subnet;
+import dev.regent.simulation.harness.postgres.Sql;
 import dev.regent.simulation.suite.OrderedSteps;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,11 +21,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Real applications with their default settings, on every route that the manual offers, through
@@ -83,6 +86,29 @@ class ApplicationsTest extends OrderedSteps {
             routes.stream()
                 .gather(Gatherers.windowFixed(together))
                 .map(group -> Arguments.of(fault, group)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"rails", "flyway", "liquibase"})
+  @Order(1)
+  void migrationToolsWorkWithThePrintedString(String tool) throws SQLException {
+    Site site = installation.site();
+    String print = "regent connection-string --dbname app --user observer --driver " + tool;
+    String url = site.hosts.run(Site.A, print).lines().toList().getLast();
+    String program =
+        tool.equals("rails")
+            ? "ruby '%s/migrate.rb'".formatted(Program.SOURCES)
+            : "'%s/bin/java' -cp '.:%s/java/*:%2$s/migrations/*' '%s/Migrate.java' %s"
+                .formatted(System.getProperty("java.home"), Program.DRIVERS, Program.SOURCES, tool);
+
+    site.hosts.run(Site.WEB, "%s '%s&password='$(<password)".formatted(program, url));
+
+    assertThat(url).contains("6433");
+    try (Sql sql = installation.observe(installation.awaitRedundant())) {
+      assertThat(
+              sql.value("SELECT count(*) FROM pg_tables WHERE tablename = 'by_%s'".formatted(tool)))
+          .isEqualTo("1");
+    }
   }
 
   @ParameterizedTest

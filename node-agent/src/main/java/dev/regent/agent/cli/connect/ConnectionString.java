@@ -94,6 +94,8 @@ public record ConnectionString(Driver driver, Driver.Form form, Destination to, 
       // not percent-decode a database name in the path. All parameters therefore go into the query
       // string.
       case SQLALCHEMY -> "postgresql+psycopg:///" + query(parameters());
+      // So does Rails, in which an empty host after two slashes would override that list.
+      case RAILS -> "postgresql:" + database + query(parameters());
       // node-postgres leaves these characters of the path encoded.
       case NODE_POSTGRES -> uriWithUserInfo(unescaped(database, ";/:@&=+$,"));
       // postgres.js 3 reads the user name only from the part of the URI before the @.

@@ -7,9 +7,10 @@ import java.util.Optional;
 /** A client library, and the forms of a connection string that it accepts. */
 public enum Driver {
   LIBPQ(List.of("psql", "libpq", "psycopg"), List.of(Form.LIBPQ, Form.URI)),
-  PGJDBC(List.of("pgjdbc"), List.of(Form.JDBC)),
+  PGJDBC(List.of("pgjdbc", "flyway", "liquibase"), List.of(Form.JDBC)),
   SQLALCHEMY(List.of("sqlalchemy"), List.of(Form.URI)),
   DJANGO(List.of("django"), List.of(Form.DJANGO)),
+  RAILS(List.of("rails"), List.of(Form.URI)),
   NODE_POSTGRES(List.of("node-postgres"), List.of(Form.URI)),
   PGX(List.of("pgx"), List.of(Form.LIBPQ, Form.URI)),
   ASYNCPG(List.of("asyncpg"), List.of(Form.URI)),
@@ -44,6 +45,11 @@ public enum Driver {
     return Arrays.stream(values()).filter(driver -> driver.names.contains(name)).findFirst();
   }
 
+  /** Returns whether the program of this name migrates schemas with session locks or settings. */
+  public static boolean needsSession(String name) {
+    return List.of("rails", "flyway", "liquibase").contains(name);
+  }
+
   /** Returns the forms that the driver accepts, the usual one first. */
   public List<Form> forms() {
     return forms;
@@ -55,7 +61,7 @@ public enum Driver {
    */
   boolean recoversWithList() {
     return switch (this) {
-      case LIBPQ, PGJDBC, SQLALCHEMY, DJANGO -> true;
+      case LIBPQ, PGJDBC, SQLALCHEMY, DJANGO, RAILS -> true;
       case NODE_POSTGRES, ASYNCPG, PGX, POSTGRES_JS -> false;
     };
   }
@@ -68,7 +74,7 @@ public enum Driver {
           Optional.of(
               "asyncpg does not try the next host of a list while the first one is silent or"
                   + " cannot accept connections");
-      case LIBPQ, PGJDBC, SQLALCHEMY, DJANGO, PGX, POSTGRES_JS -> Optional.empty();
+      case LIBPQ, PGJDBC, SQLALCHEMY, DJANGO, RAILS, PGX, POSTGRES_JS -> Optional.empty();
     };
   }
 }

@@ -29,7 +29,7 @@ final class DriverSettings {
 
   static Map<String, String> of(Driver driver, Destination to) {
     return switch (driver) {
-      case LIBPQ, SQLALCHEMY, DJANGO -> libpq(to);
+      case LIBPQ, SQLALCHEMY, DJANGO, RAILS -> libpq(to);
       case PGJDBC -> pgjdbc(to);
       case PGX -> roleAndTimeout(to);
       case POSTGRES_JS -> postgresJs(to);

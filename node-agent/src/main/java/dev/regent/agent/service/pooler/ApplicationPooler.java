@@ -82,7 +82,7 @@ public final class ApplicationPooler {
                 notice.verifiesServers(),
                 notice.authority(),
                 new PortSettings.OnApplicationMachine(
-                    key.with(List.of()), lookupDatabase(notice))));
+                    key.with(List.of()), lookupDatabase(notice), notice.rules())));
     if (!notice.servers().equals(key.servers())) {
       key = key.with(notice.servers());
       key.write(file);

@@ -16,7 +16,9 @@ import java.util.zip.GZIPInputStream;
 public final class PgBouncerFixes {
   private static final int MOST_CHANGELOG_BYTES = 1 << 20;
 
-  /** The fixes in PgBouncer's changelog, by the release that brought them. */
+  /**
+   * The fixes by the release that brought them, except those of features that Regent leaves off.
+   */
   private static final Map<String, List<String>> FIXES =
       Map.of(
           "1.26.0",

@@ -7,10 +7,13 @@ import dev.regent.agent.engine.postgres.server.HeldSession;
 import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.postgres.sql.MaintenanceDatabase;
 import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.agent.engine.sql.Quote;
 import dev.regent.agent.service.pooler.budget.ConnectionBudget;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sets up this node's PostgreSQL for the logins of all poolers: the role and the function with
@@ -19,6 +22,21 @@ import java.util.Optional;
  */
 final class PoolerLogins {
   private static final String ROLE = RolePasswords.POOLER_ROLE;
+
+  /**
+   * Ends the poolers' connections whose role could no longer open them. PgBouncer would go on
+   * lending them to new clients. An application machine's are known only by their address.
+   */
+  private static final String END_REVOKED =
+      "SELECT pg_terminate_backend(pid), usename, a.datname FROM pg_stat_activity a"
+          + " JOIN pg_roles r ON r.oid = usesysid JOIN pg_database d ON d.oid = datid"
+          + " LEFT JOIN pg_stat_ssl USING (pid) WHERE NOT rolsuper AND backend_type = 'client backend'"
+          + " AND (client_dn = ? OR client_addr IN"
+          + " (SELECT client_addr FROM pg_stat_activity WHERE starts_with(usename, ?)))"
+          + " AND NOT (datallowconn AND datconnlimit <> 0 AND rolconnlimit <> 0"
+          + " AND has_database_privilege(usesysid, datid, 'CONNECT'))";
+
+  private static final Logger LOG = LoggerFactory.getLogger(PoolerLogins.class);
 
   private final ServerContext server;
   private final HeldSession session;
@@ -76,6 +94,12 @@ final class PoolerLogins {
   void check(ServerSecurity security) throws JobFailed, IOException {
     SqlSession sql = session.to(server.sessions().own());
     usage = usage(sql);
+    for (List<String> ended : sql.rows(END_REVOKED, "/CN=" + ROLE, MachineKey.ROLE_PREFIX)) {
+      LOG.info(
+          "Ended a pooled connection of role {}, which may no longer connect to database {}",
+          Quote.forMessage(ended.get(1)),
+          Quote.forMessage(ended.get(2)));
+    }
     // Do not create the schema in template1, because every new database would get a copy of it.
     boolean isTemplate = sql.database().equals(MaintenanceDatabase.LAST_RESORT);
     if (!isTemplate && !PoolerSchema.exists(sql) && !sql.isTrue("SELECT pg_is_in_recovery()")) {

@@ -142,7 +142,8 @@ final class PoolerSetup implements DrainRequests.Machines {
             now.share(),
             now.verifiesServers(),
             now.authority(),
-            node.servers()));
+            node.servers(),
+            now.logins().rulesHash()));
   }
 
   /**

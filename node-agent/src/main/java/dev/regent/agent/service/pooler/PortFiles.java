@@ -99,7 +99,7 @@ record PortFiles(
         .formatted(
             target.node(),
             target.endpoint().host(),
-            target.endpoint().port() + sharedSession(),
+            target.endpoint().port() + connectQuery(settings.logins()),
             settings.logins().role(),
             port,
             kind == PoolerPort.SESSION ? "session" : "transaction",
@@ -107,13 +107,22 @@ record PortFiles(
             directory);
   }
 
-  /** Returns the option that makes the commit library refuse session state (E6). */
-  private String sharedSession() {
+  /**
+   * Returns the option that makes the commit library refuse session state (E6). On an application
+   * machine, only PostgreSQL applies the pg_hba.conf rules. The option changes with them there,
+   * because PgBouncer then replaces its server connections.
+   */
+  private String connectQuery(PortSettings.Logins logins) {
     int sessionPort = kind == PoolerPort.READ ? port - 1 : port + 1;
-    return kind == PoolerPort.SESSION
-        ? ""
-        : " connect_query='SET regent.shared_session = ''%d,%s,'''"
-            .formatted(sessionPort, PgBouncerProgram.trackedSettings());
+    String query =
+        kind == PoolerPort.SESSION
+            ? ""
+            : "SET regent.shared_session = ''%d,%s,''"
+                .formatted(sessionPort, PgBouncerProgram.trackedSettings());
+    if (logins instanceof PortSettings.OnApplicationMachine) {
+      query += "/* rules %d */".formatted(logins.rulesHash());
+    }
+    return query.isEmpty() ? "" : " connect_query='%s'".formatted(query);
   }
 
   /** Returns the name of the node that the existing configuration file names as the target. */

@@ -27,6 +27,9 @@ record PortSettings(Share share, boolean verifiesServers, String authority, Logi
     /** Whether the rules that PgBouncer applies admit any client. */
     boolean admitsClients();
 
+    /** A number that changes with the pg_hba.conf rules. */
+    int rulesHash();
+
     /** The content of each file to which the lines of {@link #settings} refer, by file name. */
     Map<String, String> files();
 
@@ -49,6 +52,11 @@ record PortSettings(Share share, boolean verifiesServers, String authority, Logi
     @Override
     public boolean admitsClients() {
       return rules.admitsClients();
+    }
+
+    @Override
+    public int rulesHash() {
+      return rules.text().hashCode();
     }
 
     @Override
@@ -83,7 +91,7 @@ record PortSettings(Share share, boolean verifiesServers, String authority, Logi
    * ApplicationPooler}). PgBouncer listens only on localhost, and PostgreSQL applies the
    * pg_hba.conf rules to the machine's address.
    */
-  record OnApplicationMachine(MachineKey key, String database) implements Logins {
+  record OnApplicationMachine(MachineKey key, String database, int rulesHash) implements Logins {
     @Override
     public String role() {
       return key.role();

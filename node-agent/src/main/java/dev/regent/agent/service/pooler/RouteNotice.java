@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
  *     stop its server
  * @param port the first of the pooler's ports
  * @param share how many server connections each machine may use
+ * @param rules a number that changes with the pg_hba.conf rules
  */
 record RouteNotice(
     Offer offer,
@@ -33,7 +34,8 @@ record RouteNotice(
     Share share,
     boolean verifiesServers,
     String authority,
-    List<Peer> servers) {
+    List<Peer> servers,
+    int rules) {
   /**
    * The file's name. It is in the directory of pg_hba.conf, which {@code regent_pooler.route()} can
    * find through the {@code hba_file} setting.
@@ -61,6 +63,7 @@ record RouteNotice(
     verify=%b
     authority=%s
     servers=%s
+    rules=%d
     """
         .formatted(
             offer,
@@ -70,7 +73,8 @@ record RouteNotice(
             share.connections(),
             verifiesServers,
             authority.replace("\n", "\\n"),
-            text(servers));
+            text(servers),
+            rules);
   }
 
   /**
@@ -94,7 +98,8 @@ record RouteNotice(
           share(fields),
           Boolean.parseBoolean(fields.getProperty("verify")),
           fields.getProperty("authority", ""),
-          servers(fields.getProperty("servers", "")));
+          servers(fields.getProperty("servers", "")),
+          Integer.parseInt(fields.getProperty("rules", "0")));
     } catch (IllegalArgumentException | Invariants.InvariantViolation malformed) {
       throw new IOException(
           "the server publishes no route; enable the pooler, and restart PostgreSQL once if it was"

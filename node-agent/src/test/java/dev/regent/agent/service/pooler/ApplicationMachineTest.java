@@ -115,6 +115,7 @@ class ApplicationMachineTest {
   }
 
   private static RouteNotice notice(Offer offer, Optional<Long> drain) {
-    return new RouteNotice(offer, drain, 6432, new Share(8, 29), true, "line 1\nline 2\n", SERVERS);
+    return new RouteNotice(
+        offer, drain, 6432, new Share(8, 29), true, "line 1\nline 2\n", SERVERS, -7);
   }
 }

@@ -368,7 +368,8 @@ class PoolerPortsTest {
             PooledServer.SHARE,
             true,
             "",
-            server.servers());
+            server.servers(),
+            0);
     server
         .primary
         .engine

@@ -196,7 +196,10 @@ public final class ConnectionStringCommand extends DatabaseCommand {
   }
 
   private static Purpose purpose(Arguments arguments) {
-    Purpose write = arguments.has(SESSION.name()) ? Purpose.SESSION : Purpose.TRANSACTION;
+    boolean needsSession =
+        arguments.has(SESSION.name())
+            || arguments.value(DRIVER.name()).filter(Driver::needsSession).isPresent();
+    Purpose write = needsSession ? Purpose.SESSION : Purpose.TRANSACTION;
     return arguments.has(READ_ONLY.name()) ? Purpose.READ : write;
   }
 

@@ -1,0 +1,61 @@
+package dev.regent.agent.service.pooler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.regent.agent.engine.sql.Quote;
+import dev.regent.protocol.pooler.PoolerPort;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** A pooled login needs the rights of a direct one, although its server connection exists. */
+@Tag("process")
+@Tag("pgbouncer")
+@ResourceLock(PooledServer.PORTS)
+class RevokedRightsTest {
+  private static final Map<String, String> CHANGES =
+      Map.of(
+          "t0", "REVOKE CONNECT ON DATABASE t0 FROM PUBLIC",
+          "t1", "ALTER DATABASE t1 ALLOW_CONNECTIONS false",
+          "t2", "ALTER DATABASE t2 CONNECTION LIMIT 0",
+          "t3", "ALTER ROLE t3 CONNECTION LIMIT 0",
+          "t4", "ALTER ROLE t4 NOLOGIN");
+
+  @Test
+  void aRevokedRightHoldsForThePoolerAndEndsNoOtherSession() throws Exception {
+    assumeTrue(PgBouncerProgram.problem().isEmpty(), "this test needs PgBouncer on PATH");
+    try (PooledServer server = new PooledServer()) {
+      server.start();
+      server.serve();
+      PoolerLogins logins = new PoolerLogins(server.primary.engine.server());
+      String url = Quote.jdbcUrl(server.primary.endpoint, "t0");
+      try (Connection direct = DriverManager.getConnection(url, "t0", "secret")) {
+        for (Map.Entry<String, String> change : CHANGES.entrySet()) {
+          use(server, change.getKey());
+          server.execute(change.getValue());
+
+          logins.check(server.primary.latest.security().orElseThrow());
+
+          assertThatThrownBy(() -> use(server, change.getKey()), change.getValue())
+              .isInstanceOf(SQLException.class);
+        }
+        use(server, "t5");
+        assertThat(direct.isValid(0)).isTrue();
+      } finally {
+        logins.withdraw();
+      }
+    }
+  }
+
+  private static void use(PooledServer server, String tenant) throws SQLException {
+    try (Connection client = server.connect(PoolerPort.TRANSACTION, tenant, tenant)) {
+      client.createStatement().execute("SELECT 1");
+    }
+  }
+}
