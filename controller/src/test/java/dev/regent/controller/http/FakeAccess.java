@@ -101,7 +101,7 @@ final class FakeAccess implements DatabaseAccess {
           @Override
           public CompletionStage<RepositoryCheck.Outcome> check(RepositoryCheck request) {
             return CompletableFuture.completedFuture(
-                new RepositoryCheck.Passed(0, Optional.empty(), "off", 0));
+                new RepositoryCheck.Passed(0, Optional.empty(), "off", 0, ""));
           }
         });
   }

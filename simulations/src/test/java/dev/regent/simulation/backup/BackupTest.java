@@ -145,7 +145,6 @@ class BackupTest {
     String other = file("other", "repo1-cipher-pass=something else");
     assertThat(refusal(backedUp.repository(), "--options-file", other))
         .contains("another passphrase");
-    assertThat(refusal(backedUp.repository())).contains("another passphrase");
 
     Path foreign = backedUp.foreignRepository("foreign");
     assertThat(refusal(foreign)).contains("belongs to another database cluster");

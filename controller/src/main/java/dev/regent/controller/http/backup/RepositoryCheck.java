@@ -36,10 +36,26 @@ public record RepositoryCheck(Step step, String id, String place, String stanza,
    * @param backups how many backups the stanza already has
    * @param archiveMode the value of {@code archive_mode} on this node
    * @param archiveTimeoutSeconds the value of {@code archive_timeout} on this node
+   * @param passphrases the lines that the first step has added to the options, and that the later
+   *     steps need too
    */
   public record Passed(
-      int backups, Optional<String> oldestBackup, String archiveMode, long archiveTimeoutSeconds)
-      implements Outcome {}
+      int backups,
+      Optional<String> oldestBackup,
+      String archiveMode,
+      long archiveTimeoutSeconds,
+      String passphrases)
+      implements Outcome {
+    public Passed with(String added) {
+      return new Passed(backups, oldestBackup, archiveMode, archiveTimeoutSeconds, added);
+    }
+
+    /** Omits the secrets. */
+    @Override
+    public String toString() {
+      return "Passed[%d backups]".formatted(backups);
+    }
+  }
 
   /** The repository cannot be used. */
   public record Failed(String message) implements Outcome {}

@@ -51,8 +51,13 @@ record RepositoryChecker(ServerContext server, RepositoryStore store) {
 
   RepositoryCheck.Outcome run(RepositoryCheck request, DatabaseState state) {
     try {
-      Repository repository =
+      Repository given =
           Repository.of(request.id(), request.place(), request.stanza(), request.options());
+      String passphrases =
+          request.step() == RepositoryCheck.Step.FIRST
+              ? new Passphrases(server, store, LIMIT).missingFrom(given)
+              : "";
+      Repository repository = given.withOptions(passphrases);
       boolean cancels = request.step() == RepositoryCheck.Step.CANCEL;
       if (cancels) {
         store.unstage(repository.id());
@@ -76,7 +81,8 @@ record RepositoryChecker(ServerContext server, RepositoryStore store) {
       return parts.stream()
           .filter(part -> part.oldestBackup().isPresent())
           .min(Comparator.comparing(part -> part.oldestBackup().orElseThrow()))
-          .orElse(parts.getFirst());
+          .orElse(parts.getFirst())
+          .with(passphrases);
     } catch (BackupFailed | JobFailed | IOException failed) {
       return new RepositoryCheck.Failed(MessageText.forReaders(Failure.describe(failed)));
     }
@@ -88,7 +94,7 @@ record RepositoryChecker(ServerContext server, RepositoryStore store) {
     var marker = new RepositoryMarker(server, tool, "regent-check-" + tool.repository().id());
     if (step == RepositoryCheck.Step.CANCEL) {
       marker.remove();
-      return new RepositoryCheck.Passed(0, Optional.empty(), "", 0);
+      return new RepositoryCheck.Passed(0, Optional.empty(), "", 0, "");
     }
     Archiving archiving = archiving();
     requireProgram(tool);
@@ -119,7 +125,8 @@ record RepositoryChecker(ServerContext server, RepositoryStore store) {
         stanza.backups().size(),
         stanza.backups().stream().findFirst().map(oldest -> oldest.finished().toString()),
         archiving.mode(),
-        archiving.timeoutSeconds());
+        archiving.timeoutSeconds(),
+        "");
   }
 
   private Archiving archiving() throws BackupFailed, JobFailed {

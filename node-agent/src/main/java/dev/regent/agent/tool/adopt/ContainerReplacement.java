@@ -14,6 +14,7 @@ import dev.regent.agent.linux.process.ProcessStat;
 import dev.regent.agent.linux.process.Processes;
 import dev.regent.files.AtomicFile;
 import dev.regent.files.Durability;
+import dev.regent.protocol.text.MessageText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,6 +105,9 @@ public final class ContainerReplacement {
         Finding.changes(
             "PostgreSQL is restarted in that container, on port %d; its clients reconnect"
                 .formatted(settings.endpoint().port())));
+    if (!old.inspect("{{.HostConfig.NetworkMode}}").equals("host")) {
+      trustedHosts(sql()).ifPresent(findings::add);
+    }
     for (List<String> standby : sql().rows(WATCHERS)) {
       findings.add(
           Finding.obstacle(
@@ -112,6 +116,25 @@ public final class ContainerReplacement {
               .endedBy("regent adopt --replace-container there first"));
     }
     return List.copyOf(findings);
+  }
+
+  /** Returns an obstacle if rules without a password would apply to another network than so far. */
+  static Optional<Finding> trustedHosts(PlainSql sql) throws IOException {
+    List<String> lines =
+        sql
+            .rows(
+                "SELECT line_number FROM pg_hba_file_rules"
+                    + " WHERE type <> 'local' AND auth_method IN ('trust', 'ident')")
+            .stream()
+            .map(List::getFirst)
+            .toList();
+    return Optional.of(
+            Finding.obstacle(
+                    ("pg_hba.conf admits clients without a password (line %s), which on the machine's"
+                            + " network would include its other users and its neighbors")
+                        .formatted(MessageText.few(lines, ", ")))
+                .endedBy("change those rules to scram-sha-256, or delete them"))
+        .filter(_ -> !lines.isEmpty());
   }
 
   /**

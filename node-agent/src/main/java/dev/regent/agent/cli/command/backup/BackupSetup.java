@@ -44,6 +44,9 @@ record BackupSetup(
    */
   private static final String ARCHIVE_TIMEOUT = "60s";
 
+  private static final String KEEP =
+      "no backup can be restored without this line, so store it outside the cluster: ";
+
   private static final Duration SETTINGS_LIMIT = Duration.ofMinutes(1);
 
   int reschedule(JsonObject backups) {
@@ -81,6 +84,9 @@ record BackupSetup(
                 + (toRestart(answers).isEmpty() ? "" : " after a restart of PostgreSQL"));
       }
       requireConsent(answers);
+      answers.firstEntry().getValue().text("passphrases").stream()
+          .flatMap(String::lines)
+          .forEach(line -> outcome.step("encryption", KEEP + line));
       checks.create();
       return configure(RepositoryChecks.name(repository), false)
           .give(revision -> archive(answers, revision));

@@ -32,9 +32,10 @@ final class BackupSetupCommand extends DatabaseCommand {
                 "backup setup",
                 """
                 Check a pgBackRest repository from every data node, archive WAL into it, take the
-                first backup, and schedule further ones. A stanza that already has backups of this
-                cluster is taken over. If archive_mode is off, each node is restarted in turn, with
-                one switchover. Without --repository, only the schedule and the retention change.
+                first backup, and schedule further ones. A new stanza is encrypted, and the command
+                prints its passphrase. A stanza that already has backups of this cluster is taken
+                over. If archive_mode is off, each node is restarted in turn, with one switchover.
+                Without --repository, only the schedule and the retention change.
                 """,
                 CommonOptions.with(
                     RepositoryOptions.PLACE,

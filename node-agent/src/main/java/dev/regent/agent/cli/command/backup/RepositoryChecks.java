@@ -23,7 +23,7 @@ import java.util.SequencedMap;
 final class RepositoryChecks {
   private final OutcomeReporter outcome;
   private final String path;
-  private final Repository repository;
+  private Repository repository;
 
   /** The data nodes that were asked, the primary first. */
   private final Map<String, ClusterClient> asked = new LinkedHashMap<>();
@@ -50,6 +50,9 @@ final class RepositoryChecks {
       }
       asked.put(node, all.only(address));
       answers.put(node, ask(node, answers.isEmpty() ? "first" : "other"));
+      repository =
+          repository.withOptions(
+              Objects.requireNonNull(answers.get(node)).text("passphrases").orElse(""));
       outcome.step("check", "%s can read and write %s".formatted(node, repository));
     }
     return answers;

@@ -193,8 +193,6 @@ public final class RestoreCommand extends DatabaseCommand {
           new Progress.Reached(
               """
               %s
-              Warning: the copy has the roles and passwords of that moment, so an account that was
-              locked since can log in. The current pg_hba.conf rules apply, and can keep it out.
               To look at it:  psql -h %s -p %s
               To delete it:   regent restore --discard
               To keep it:     regent restore --accept --accept-data-loss\

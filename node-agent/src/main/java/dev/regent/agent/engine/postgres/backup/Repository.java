@@ -32,7 +32,7 @@ public record Repository(
   public static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
   public static final Pattern STANZA = Pattern.compile("\\w[\\w-]{0,62}");
 
-  private static final String PASSPHRASE = "repo1-cipher-pass";
+  public static final String PASSPHRASE = "repo1-cipher-pass";
 
   /** Validates an administrator's input, and creates a repository with a new ID. */
   public static Repository of(String place, String stanza, String options) throws BackupFailed {
@@ -109,6 +109,11 @@ public record Repository(
                 .map(address -> new Repository(id, address, stanza, second))
                 .stream())
         .toList();
+  }
+
+  /** Returns this repository with more lines of options. */
+  public Repository withOptions(String more) throws BackupFailed {
+    return of(id, place, stanza, lines(options) + more);
   }
 
   Storage storage() {

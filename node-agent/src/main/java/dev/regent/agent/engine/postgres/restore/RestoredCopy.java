@@ -42,6 +42,7 @@ public final class RestoredCopy {
   private CopyProgress progress;
   private TimelineId archived = TimelineId.NONE;
   private TablespaceMap mappings = TablespaceMap.NONE;
+  private Optional<LockedRoles> locked = Optional.empty();
 
   /** The target of the last restore, if the copy could not pause there (A4). */
   private Optional<TargetRestore.Reached> passed = Optional.empty();
@@ -194,15 +195,16 @@ public final class RestoredCopy {
   public void admitClients() throws JobFailed, IOException {
     releaseLocks();
     new DatabaseCheck(server, process.sql()).run();
+    locked = Optional.of(new LockedRoles(live, process.sql()));
     followAccessRules();
   }
 
   /**
-   * Applies the live server's current pg_hba.conf rules for clients to the copy. This opens the
-   * copy to those clients, or keeps an open copy's rules up to date.
+   * Applies the live server's current pg_hba.conf rules and locked accounts to a copy that {@link
+   * #admitClients} has opened.
    */
   public void followAccessRules() throws IOException {
-    process.admit(live.config().access().toOpenWith().text());
+    process.admit(locked.orElseThrow().rules() + live.config().access().toOpenWith().text());
   }
 
   /**
