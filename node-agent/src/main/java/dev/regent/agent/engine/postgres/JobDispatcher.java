@@ -144,7 +144,7 @@ final class JobDispatcher {
       case Job.Bootstrap() -> done(new Bootstrap(server)::run);
       case Job.Start() -> done(this::start);
       case Job.Cut cut -> done(() -> new WalReceiverStop(server, directory).cut(cut));
-      case Job.FetchWal fetch -> done(() -> witness.fetch(fetch, starter()));
+      case Job.FetchWal fetch -> done(() -> witness.fetch(fetch, starter(), acknowledged.get()));
       case Job.Follow follow -> follow(follow);
       case Job.Replay() -> done(new Replay(server)::alone);
       case Job.Promote promote -> {

@@ -292,6 +292,7 @@ public final class EngineModel {
                 ProblemCode.WRONG_TIMELINE, "on " + timeline + ", not " + job.timeline(), false);
           } else {
             postgres.server().ifPresent(SimPostmaster::acceptPromotion);
+            directory.promotedOn = timeline;
             step.end(
                 new JobResult.Promoted(
                     job.token(),

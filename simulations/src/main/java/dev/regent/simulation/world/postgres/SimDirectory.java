@@ -46,6 +46,9 @@ final class SimDirectory {
   /** The timeline of the last checkpoint, as the control file shows it. */
   TimelineId checkpointed = TimelineId.NONE;
 
+  /** The timeline onto which Regent last promoted this directory. */
+  TimelineId promotedOn = TimelineId.NONE;
+
   /** The end of the shutdown checkpoint, while the control file says that a primary shut down. */
   Optional<Lsn> shutDownAt = Optional.empty();
 

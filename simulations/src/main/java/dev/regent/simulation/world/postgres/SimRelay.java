@@ -1,6 +1,7 @@
 package dev.regent.simulation.world.postgres;
 
 import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.core.DiscardRule;
 import dev.regent.agent.engine.witness.core.Extent;
 import dev.regent.agent.engine.witness.core.Stall;
 import dev.regent.agent.engine.witness.core.StandbyWatch;
@@ -162,6 +163,8 @@ public final class SimRelay {
         own.insertEnd().isAtLeast(held.wal().upTo(held.extent().start()).insertEnd());
     if (fit == StoreRules.Fit.COMPLETE) {
       run.done();
+    } else if (fit == StoreRules.Fit.DIVERGED && cutBack(held, end)) {
+      install(held, job, run, engine);
     } else if (fit == StoreRules.Fit.DIVERGED || !reachesStart) {
       run.fail(ProblemCode.WITNESS_FETCH, "the store does not continue " + own, true);
     } else {
@@ -170,6 +173,28 @@ public final class SimRelay {
       // The guard must first notice that the old postmaster has exited.
       run.after(50 * Nanos.MILLI, () -> engine.startAlone(run, run::done));
     }
+  }
+
+  /**
+   * Models a cut (N12) that always finds the pages unwritten, and returns whether it was allowed.
+   */
+  private boolean cutBack(SimStore.Held held, WalPosition storeEnd) {
+    SimDirectory own = home.directory().orElseThrow();
+    var wal =
+        new DiscardRule.Own(
+            own.wal.lineage(),
+            Optional.of(own.wal.flushedEnd().lsn()),
+            DiscardRule.ByHand.NEVER,
+            home.acknowledged().positions());
+    Optional<WalPosition> fork =
+        StoreRules.cutPoint(wal, own.systemId, storeEnd, held.lineage())
+            .filter(it -> own.byHandFrom.isEmpty() && it.timeline().equals(own.promotedOn))
+            .filter(it -> it.lsn().isAtLeast(held.extent().start()) && own.shutDownAt.isEmpty());
+    fork.ifPresent(it -> {
+      home.server().ifPresent(home::stopped);
+      own.rewindTo(own.wal.upTo(it.lsn()));
+    });
+    return fork.isPresent();
   }
 
   /**

@@ -13,7 +13,6 @@ import java.util.Optional;
  * directory, so it outlasts restarts and stays in the status until the operator deletes the file.
  */
 public enum PossibleLoss {
-  CANCELED_COMMITS(WarningCode.CANCELED_COMMITS_LOST, "lost_commits"),
   SUBSCRIBED_ROWS(WarningCode.SUBSCRIPTION_GAP, "subscription_gap"),
   WITNESSED_COMMITS(WarningCode.WITNESSED_COMMITS_LOST, "lost_witnessed_commits");
 

@@ -120,6 +120,7 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     removeLocksOfNobody();
     server.sessions().dropWorking();
     directory.restoreStandbySignal();
+    new CrashedControlFile(server.layout()).keep();
     new SkippedTimelines(server.layout(), server.files()).removeUnused();
     ArchiveGate archive = new ArchiveGate(server);
     if (upstream.isEmpty()) {

@@ -1,6 +1,5 @@
 package dev.regent.agent.engine.postgres.standby;
 
-import dev.regent.agent.engine.postgres.commits.CanceledWaits;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.layout.Layout;
 import dev.regent.agent.engine.postgres.process.Tool;
@@ -28,7 +27,7 @@ import java.util.Optional;
  * diverges from the primary's, and a list of the transactions in that WAL. The three newest backups
  * are kept.
  */
-record DivergedWalBackup(ServerContext server) {
+public record DivergedWalBackup(ServerContext server) {
   private static final int KEPT_MAX = 3;
   private static final String PREFIX = "kept_wal_";
   private static final Duration LIST_LIMIT = Duration.ofSeconds(60);
@@ -48,7 +47,8 @@ record DivergedWalBackup(ServerContext server) {
                 .formatted(ByteFormat.of(needed), need.place(), ByteFormat.of(need.usable())));
   }
 
-  void keepWal(WalFiles wal, WalPosition fork, WalPosition end) throws JobFailed, IOException {
+  public void keepWal(WalFiles wal, WalPosition fork, WalPosition end)
+      throws JobFailed, IOException {
     Path kept = directory(end);
     server.files().makeDirectory(kept);
     List<String> names = new ArrayList<>();
@@ -66,7 +66,7 @@ record DivergedWalBackup(ServerContext server) {
     WalFiles copies = new WalFiles(kept, wal.segmentBytes());
     server.files().write(list, heading + dumpTransactions(copies, fork, end));
     moveDumpInto(list);
-    new CanceledWaits(server).noteIfDiscarded(list);
+
     removeOldest();
   }
 

@@ -29,7 +29,7 @@ final class FetchedSegments implements Closeable {
    * The prefix of the temporary names. PostgreSQL deletes files that begin with "xlogtemp." when it
    * starts after a crash.
    */
-  private static final String DRAFT = "xlogtemp.regent.";
+  static final String DRAFT = "xlogtemp.regent.";
 
   private final Layout layout;
   private final PostgresFiles files;

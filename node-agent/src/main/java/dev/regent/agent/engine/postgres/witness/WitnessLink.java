@@ -9,6 +9,7 @@ import dev.regent.agent.linux.process.Failure;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.protocol.message.WitnessOrder;
 import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.wal.AcknowledgedWal;
 import dev.regent.protocol.witness.RelayReport;
 import dev.regent.protocol.witness.WitnessPlan;
 import java.io.IOException;
@@ -86,9 +87,10 @@ public final class WitnessLink {
    * Fetches and replays the WAL that only the witness has. An I/O failure is retried, because the
    * witness may come back or be repaired.
    */
-  public void fetch(Job.FetchWal job, Starter starter) throws JobFailed {
+  public void fetch(Job.FetchWal job, Starter starter, AcknowledgedWal acknowledged)
+      throws JobFailed {
     try (var store = new StoreConnection(this, job.witness())) {
-      new WalFetch(server, store, starter).run(job, keys);
+      new WalFetch(server, store, starter, acknowledged).run(job, keys);
     } catch (IOException failed) {
       throw JobFailed.retry(
           ProblemCode.WITNESS_FETCH,

@@ -1,6 +1,8 @@
 package dev.regent.agent.engine.witness.core;
 
+import dev.regent.agent.engine.core.DiscardRule;
 import dev.regent.protocol.Lsn;
+import dev.regent.protocol.SystemId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.message.WitnessOrder;
@@ -10,6 +12,7 @@ import dev.regent.protocol.state.Promotion;
 import dev.regent.protocol.wal.Lineage;
 import dev.regent.protocol.witness.StoreMark;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The rules for the witness's WAL store. They apply to the witness itself, to the relay, which
@@ -76,6 +79,22 @@ public final class StoreRules {
    * @param wasGranted whether it held the token that was revoked last
    */
   public record Standby(WalPosition end, Lineage lineage, boolean wasGranted) {}
+
+  /**
+   * Returns the fork to which a former primary may cut its WAL back, so that it can take the
+   * store's (N12). There is none if it has acknowledged anything after that fork.
+   *
+   * @param own the WAL of a node that was the primary on its newest timeline
+   */
+  public static Optional<WalPosition> cutPoint(
+      DiscardRule.Own own, SystemId systemId, WalPosition storeEnd, Lineage lineage) {
+    var successor = new DiscardRule.Primary(systemId, lineage, storeEnd.lsn(), Set.of(), Set.of());
+    return lineage.forks().stream()
+        .filter(fork -> fork.timeline().equals(own.lineage().timeline()))
+        .filter(_ -> lineage.forks().containsAll(own.lineage().forks()))
+        .filter(_ -> DiscardRule.obstacle(own, successor).isEmpty())
+        .findFirst();
+  }
 
   /**
    * Compares a standby's WAL with the store's. A standby on a later timeline than the store may

@@ -2,6 +2,7 @@ package dev.regent.agent.service.health.pages;
 
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.job.Waits;
+import dev.regent.agent.engine.postgres.layout.PageChecksum;
 import dev.regent.agent.engine.postgres.layout.RelationDirectories;
 import dev.regent.agent.engine.postgres.server.ControlFile;
 import dev.regent.agent.engine.postgres.server.ServerContext;

@@ -12,8 +12,8 @@ import dev.regent.simulation.script.Cluster;
 import java.util.List;
 
 /**
- * N5, N8: the primary a is lost, and then its successor b. Node a takes over again only if it has
- * no WAL past the point at which b's timeline forked.
+ * N5, N8, N12: the primary a is lost, and then its successor b. Node a takes over again with all of
+ * b's commits, even if it has WAL past the point at which b's timeline forked.
  */
 public final class BothPrimariesLost implements Directed {
   @Override
@@ -36,12 +36,7 @@ public final class BothPrimariesLost implements Directed {
       }
       cluster.powerOff(A).expectPrimary(B, seconds(20)).runFor(seconds(4));
       cluster.powerOff(B).heal().powerOn(A);
-      if (diverges) {
-        WitnessKit.requireNoGrant(cluster);
-      } else {
-        cluster.expectPrimary(A, seconds(30));
-      }
-      cluster.powerOn(B).settle();
+      cluster.expectPrimary(A, seconds(30)).powerOn(B).settle();
     }
   }
 }

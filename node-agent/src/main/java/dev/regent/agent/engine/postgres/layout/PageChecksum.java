@@ -1,11 +1,11 @@
-package dev.regent.agent.service.health.pages;
+package dev.regent.agent.engine.postgres.layout;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /** Verifies a page by the algorithm that PostgreSQL's on-disk format prescribes. */
-final class PageChecksum {
+public final class PageChecksum {
   /**
    * The initial values of the 32 partial sums. The page is read as rows of 32 words, with one sum
    * for each column.
@@ -26,7 +26,7 @@ final class PageChecksum {
 
   private final int[] sums = new int[SEEDS.length];
 
-  PageChecksum(int pageBytes) {
+  public PageChecksum(int pageBytes) {
     this.words = new int[pageBytes / Integer.BYTES + 2 * SEEDS.length];
   }
 
@@ -34,7 +34,7 @@ final class PageChecksum {
    * Returns whether a page's checksum is correct. A page that was never initialized has no
    * checksum, and must consist of zeros.
    */
-  boolean isValid(ByteBuffer page, long block) {
+  public boolean isValid(ByteBuffer page, long block) {
     short stored = page.order(ByteOrder.nativeOrder()).getShort(CHECKSUM_AT);
     page.putShort(CHECKSUM_AT, (short) 0).asIntBuffer().get(words, 0, page.limit() / Integer.BYTES);
     page.putShort(CHECKSUM_AT, stored);
