@@ -37,14 +37,19 @@
 
 /* The OIDs of built-in functions never change, unlike the names of their macros. */
 #define NEXTVAL 1574
+#define DROP_SLOT 3780
 #define FIRST_SLOT_CHANGES 3782
 #define LAST_SLOT_CHANGES 3785
+#define CREATE_LOGICAL_SLOT 3786
+#define FIRST_LOGICAL_COPY 4222
+#define LAST_LOGICAL_COPY 4224
 
 /* The offset of the flushed position in a standby status update. */
 #define FEEDBACK_FLUSH 9
 
 extern bool regent_enabled;
 void regent_init_outside_commits(void);
+void regent_record_slots(void);
 
 static bool waiting, canceled;
 static emit_log_hook_type next_message;
@@ -96,6 +101,15 @@ static XLogRecPtr flush_all(void) {
   return end;
 }
 
+/* Regent's superuser makes only slots of its own, and those that the standbys already know. */
+static void publish_slots(void) {
+  if (!regent_enabled || MyProcPort == NULL || RecoveryInProgress() || !XLogLogicalInfoActive() ||
+      MyDatabaseId == InvalidOid || strcmp(MyProcPort->user_name, "regent") == 0)
+    return;
+  regent_record_slots();
+  await_standbys(flushed());
+}
+
 /* --- WAL senders --- */
 
 static ClientAuthentication_hook_type next_authentication;
@@ -129,9 +143,8 @@ static int on_reply(char type, const char *body, size_t length) {
   if (type == 'W' && regent_enabled && !is_node() && access(OWNER_FILE, F_OK) == 0)
     SetConfigOption("synchronous_standby_names", "", PGC_SIGHUP, PGC_S_OVERRIDE);
   /* This row announces a new slot, whose snapshot shows the commits before it. */
-  if (type == 'D' && regent_enabled && MyReplicationSlot != NULL &&
-      SlotIsLogical(MyReplicationSlot) && !RecoveryInProgress())
-    await_standbys(flushed());
+  bool creates = type == 'D' && MyReplicationSlot != NULL && SlotIsLogical(MyReplicationSlot);
+  if (creates || (type == 'C' && strcmp(body, "DROP_REPLICATION_SLOT") == 0)) publish_slots();
   return own_methods->putmessage(type, body, length);
 }
 
@@ -186,6 +199,7 @@ static object_access_hook_type next_access;
 static ExecutorRun_hook_type next_run;
 /* Whether the statement calls a function whose result depends on WAL outside of any commit. */
 static bool shows_wal;
+static bool changes_slots;
 static int depth;
 
 static void on_access(ObjectAccessType access, Oid catalog, Oid object, int part, void *argument) {
@@ -193,6 +207,8 @@ static void on_access(ObjectAccessType access, Oid catalog, Oid object, int part
   if (access != OAT_FUNCTION_EXECUTE) return;
   shows_wal |= object == NEXTVAL && synchronous_commit > SYNCHRONOUS_COMMIT_LOCAL_FLUSH;
   shows_wal |= object >= FIRST_SLOT_CHANGES && object <= LAST_SLOT_CHANGES;
+  changes_slots |= object == CREATE_LOGICAL_SLOT || object == DROP_SLOT ||
+                   (object >= FIRST_LOGICAL_COPY && object <= LAST_LOGICAL_COPY);
 }
 
 /* The rows may have been sent, but the client uses them only when the statement has succeeded. */
@@ -221,7 +237,12 @@ static void on_run(RUN_PARAMETERS) {
     PG_RE_THROW();
   }
   PG_END_TRY();
-  if (--depth == 0 && shows_wal) finish_rows(query, count);
+  if (--depth > 0) return;
+  if (shows_wal) finish_rows(query, count);
+  if (changes_slots) {
+    changes_slots = false;
+    publish_slots();
+  }
 }
 
 void regent_init_outside_commits(void) {

@@ -82,9 +82,15 @@ public record DatabaseSettings(
 
   /**
    * Returns a warning for the owner of a new cluster whose commits wait as soon as one standby is
-   * away.
+   * away, or that could not get the default mode.
    */
   public Optional<String> lackOfReserve() {
+    if (hasDefaultMode && mode != ProtectionMode.PROTECTION) {
+      return Optional.of(
+          ("%s has too few standbys for protection mode, so it runs in availability mode, in which"
+                  + " a commit may be on one machine only; add a standby, or write that mode")
+              .formatted(name));
+    }
     boolean waits =
         mode == ProtectionMode.PROTECTION
             && witnessWal.isEmpty()

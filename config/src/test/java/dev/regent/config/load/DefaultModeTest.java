@@ -25,8 +25,8 @@ class DefaultModeTest {
           witness-wal = no        | ''                      | PROTECTION   | warning
           mode = availability     | ''                      | AVAILABILITY | none
           mode = performance      | ''                      | PERFORMANCE  | none
-          ''                      | delay = 1 h             | AVAILABILITY | none
-          ''                      | never-synchronous = yes | AVAILABILITY | none
+          ''                      | delay = 1 h             | AVAILABILITY | warning
+          ''                      | never-synchronous = yes | AVAILABILITY | warning
           """)
   void aPairWithAWitness(String keys, String ofB, ProtectionMode mode, String store) {
     DatabaseSettings database =

@@ -60,6 +60,17 @@ class A5MisreadingTest extends LedgerSteps {
   }
 
   @Test
+  void aServerWithoutTheCommitLibraryIsChosenLast() {
+    ViewBuilder revoked =
+        three(Given.revoked())
+            .asked(LATE)
+            .report(ReportBuilder.answer(Given.B).warning(WarningCode.COMMIT_LIBRARY))
+            .report(ReportBuilder.answer(Given.C));
+
+    assertThat(granted(revoked.decide()).holder()).isEqualTo(Given.ON_C);
+  }
+
+  @Test
   void aPrimaryThatShutsDownSwitchesOverToItsOnlyStandby() {
     assertThat(
             target(

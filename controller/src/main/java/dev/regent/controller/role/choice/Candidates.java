@@ -10,6 +10,7 @@ import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.event.GrantCandidate;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.ModeOrder;
 import dev.regent.protocol.state.Promotion;
@@ -71,8 +72,9 @@ public final class Candidates {
   /**
    * Selects the candidate with the highest (timeline, max(flushed, replayed)). Among equals, it
    * excludes those that could misread the data (A5) or have a much larger replay backlog, and then
-   * prefers a node that has neither a full disk nor damaged data (Q3), and one that is not drained
-   * (Z6). Priority, the last primary's zone (Z5) and the name decide the rest.
+   * prefers a node that has neither a full disk nor damaged data (Q3), one that has the commit
+   * library (S6), and one that is not drained (Z6). Priority, the last primary's zone (Z5) and the
+   * name decide the rest.
    */
   public static Optional<NodeReport> best(RoleView view, List<NodeReport> candidates) {
     Optional<WalPosition> furthest =
@@ -87,6 +89,7 @@ public final class Candidates {
         .filter(report -> report.postgres().unreplayed() - least <= Backlog.MUCH_BYTES)
         .max(
             Comparator.comparing(Candidates::isSound)
+                .thenComparing(report -> !report.warns(WarningCode.COMMIT_LIBRARY))
                 .thenComparing(report -> !view.state().isDrained(report.session().node()))
                 .thenComparingInt(report -> priority(view, report.session().node()))
                 .thenComparing(report -> isInPrimaryZone(view, report))

@@ -1,7 +1,5 @@
 package dev.regent.agent.engine.postgres;
 
-import dev.regent.agent.engine.postgres.server.ServerTls;
-
 import com.google.errorprone.annotations.CompileTimeConstant;
 import dev.regent.agent.engine.postgres.hba.HbaRules;
 import dev.regent.agent.engine.postgres.hba.HbaText;
@@ -11,6 +9,7 @@ import dev.regent.agent.engine.postgres.layout.Layout;
 import dev.regent.agent.engine.postgres.layout.OtherDataNodes;
 import dev.regent.agent.engine.postgres.layout.PostgresSettings;
 import dev.regent.agent.engine.postgres.layout.Versions;
+import dev.regent.agent.engine.postgres.server.ServerTls;
 import dev.regent.agent.engine.postgres.server.Sessions;
 import dev.regent.agent.engine.postgres.sql.Roles;
 import dev.regent.agent.engine.postgres.sql.SqlSession;
@@ -28,9 +27,9 @@ import java.util.Optional;
  * Prepares a running PostgreSQL server for Regent, and undoes that, without a restart.
  *
  * <p><b>Guarantees.</b> The server keeps using its own configuration files. Apart from {@link
- * #keepInFile}, Regent only adds marked lines to them, which admit its roles and include files
- * in the run directory. If another tool starts the server after a reboot, it starts as before.
- * Each step can be repeated.
+ * #keepInFile}, Regent only adds marked lines to them, which admit its roles and include files in
+ * the run directory. If another tool starts the server after a reboot, it starts as before. Each
+ * step can be repeated.
  */
 public final class Adoption {
   private static final String BEFORE = ".before_regent";
@@ -86,10 +85,10 @@ public final class Adoption {
     String rules = HbaText.own(addresses.all());
     write(own.hba(), ManagedLines.first(read(own.hba()), rules));
     String lines = including(new ServerTls(settings).prepareAdoption(files));
-    write(
-        own.config(),
-        ManagedLines.last(
-            read(own.config()), writable ? lines + including(layout.dynamic()) : lines));
+    if (writable) {
+      lines += including(layout.sessionLibrarySettings()) + including(layout.dynamic());
+    }
+    write(own.config(), ManagedLines.last(read(own.config()), lines));
   }
 
   private static String including(Path file) {
@@ -141,6 +140,7 @@ public final class Adoption {
   public void takeBack(ServerFiles own) throws IOException {
     files.delete(layout.owner());
     files.delete(layout.dynamic());
+    files.delete(layout.sessionLibrarySettings());
     for (Path file : List.of(own.config(), own.hba())) {
       write(file, ManagedLines.without(read(file)));
     }
@@ -286,8 +286,9 @@ public final class Adoption {
   private void bringHere(ServerFiles own) throws IOException {
     Path config = layout.data().resolve("postgresql.conf");
     if (!isSame(own.config(), config)) {
-      
-      replace(config, "# The settings from before Regent, which go on:\n" + including(own.config()));
+
+      replace(
+          config, "# The settings from before Regent, which go on:\n" + including(own.config()));
     }
     if (!isSame(own.hba(), layout.userRules())) {
       replace(layout.userRules(), rules(own.hba()));

@@ -4,6 +4,7 @@ import dev.regent.agent.daemon.LocalServer;
 import dev.regent.agent.daemon.startup.Refused;
 import dev.regent.agent.engine.container.Container;
 import dev.regent.agent.engine.postgres.Adoption;
+import dev.regent.agent.engine.postgres.commits.SessionLibrary;
 import dev.regent.agent.engine.postgres.layout.PostgresSettings;
 import dev.regent.agent.engine.postgres.sql.PlainSql;
 import dev.regent.agent.guard.GuardFiles;
@@ -113,7 +114,26 @@ public final class Adopter implements Takeover {
     NodeTags tags = local.database().dataNode(settings.node()).orElseThrow().firstTags();
     findings.addAll(facts.standby() ? ofStandby(tags, others) : ofPrimary(tags));
     findings.addAll(managers(guard));
+    ofLibrary().ifPresent(findings::add);
     return findings;
+  }
+
+  private Optional<Finding> ofLibrary() throws IOException {
+    if (library().isOff()) {
+      return Optional.empty();
+    }
+    return library()
+        .refusal()
+        .map(why ->
+            Finding.obstacle("it cannot load Regent's commit library: " + why)
+                .endedBy("see regent explain commit-library"))
+        .or(() ->
+            Optional.of(Finding.changes("new sessions load Regent's commit library"))
+                .filter(_ -> !facts.standby()));
+  }
+
+  private SessionLibrary library() {
+    return new SessionLibrary(settings, sql, facts.major());
   }
 
   private List<Finding> ofPrimary(NodeTags tags) throws IOException {
@@ -167,6 +187,9 @@ public final class Adopter implements Takeover {
       adoption.keepInFile(facts.ownFiles().config(), SYNCHRONOUS, facts.setting(SYNCHRONOUS));
     }
     adoption.prepare(facts.ownFiles(), !facts.standby());
+    if (!facts.standby() && !library().isOff()) {
+      library().preload();
+    }
     if (altered) {
       // A value from ALTER SYSTEM would override the one that Regent writes. Regent could then not
       // stop commits from waiting for a standby, for example while it restarts that standby.

@@ -103,7 +103,8 @@ public record JoiningMachine(MachineDefaults own, SetupFiles files, Consumer<Str
             own.name(),
             own.programs().or(() -> InstalledServers.LOCAL.of(wanted.major())),
             own.data(),
-            own.zone());
+            own.zone(),
+            own.hasCommitLibrary());
     SetupFiles.Server server = matching.server(database);
     List<String> missing =
         new MachineCheck(wanted, server.temporarySettings(database, own.name()))

@@ -2,6 +2,8 @@ package dev.regent.agent.tool.setup;
 
 import dev.regent.agent.daemon.startup.InstalledServers;
 import dev.regent.agent.daemon.startup.PostgresPrograms;
+import dev.regent.agent.engine.postgres.commits.LibraryInstaller;
+import dev.regent.agent.engine.postgres.layout.PostgresSettings;
 import dev.regent.agent.linux.process.Memory;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.check.IpAddresses;
@@ -34,7 +36,11 @@ import java.util.stream.Stream;
  * @param zone the zone of its node, if the operator has named one
  */
 public record MachineDefaults(
-    NodeId name, Optional<Path> programs, Optional<Path> data, Optional<Zone> zone) {
+    NodeId name,
+    Optional<Path> programs,
+    Optional<Path> data,
+    Optional<Zone> zone,
+    boolean hasCommitLibrary) {
   private static final Path DEBIAN_HOME = Path.of("/var/lib/postgresql");
   private static final Path RED_HAT_HOME = Path.of("/var/lib/pgsql");
 
@@ -143,7 +149,19 @@ public record MachineDefaults(
         new MachineService(root).hasSystemd()
             ? Memory.ofScope(root)
             : Memory.ofProcess(root, ProcessHandle.current().pid());
-    return new SetupFiles.Server(bin(), directory, memory.totalBytes());
+    var server = new SetupFiles.Server(bin(), directory, memory.totalBytes(), hasCommitLibrary);
+    if (hasCommitLibrary) {
+      requireCommitLibrary(server.temporarySettings(database, name));
+    }
+    return server;
+  }
+
+  private void requireCommitLibrary(PostgresSettings trial) throws SetupRefused, IOException {
+    Optional<String> refusal = new LibraryInstaller(trial, major()).refusal(trial.binDirectory());
+    trial.files().deleteTree(trial.runDirectory());
+    if (refusal.isPresent()) {
+      throw new SetupRefused(refusal.get() + "; see regent explain commit-library");
+    }
   }
 
   private static boolean isEmpty(Path directory) throws IOException {

@@ -17,6 +17,7 @@ import dev.regent.agent.tool.doctor.Doctor;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.local.CopyTransfer;
+import dev.regent.config.settings.parameters.ServerParameters;
 import dev.regent.config.settings.timing.Profile;
 import dev.regent.config.trust.TrustFile;
 import dev.regent.controller.tls.Authority;
@@ -56,7 +57,8 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
   private static final String SOCKETS = "var/run/postgresql";
 
   /** The PostgreSQL settings in a data node's own file. */
-  public record Server(Path programs, Path dataDirectory, long memoryBytes) {
+  public record Server(
+      Path programs, Path dataDirectory, long memoryBytes, boolean hasCommitLibrary) {
     /** Returns settings for work before the daemon exists, with a run directory of their own. */
     public PostgresSettings temporarySettings(DatabaseName database, NodeId node)
         throws IOException {
@@ -246,6 +248,10 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
       lines.add("        data-directory = " + quote(own.dataDirectory().toString()));
       lines.add("        bin-directory = " + quote(own.programs().toString()));
       lines.addAll(socketLines());
+      if (!own.hasCommitLibrary()) {
+        lines.add(
+            "        settings { %s = off }".formatted(quote(ServerParameters.PROTECT_COMMITS)));
+      }
       lines.add("");
       lines.add("        # Applies until you run: regent settings set shared_buffers=SIZE");
       lines.add("        default-shared-buffers = %dMB".formatted(sharedBuffers(own)));

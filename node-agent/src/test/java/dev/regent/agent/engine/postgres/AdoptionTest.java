@@ -3,7 +3,9 @@ package dev.regent.agent.engine.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.postgres.commits.SessionLibrary;
 import dev.regent.agent.engine.postgres.layout.Layout;
+import dev.regent.agent.engine.postgres.layout.Versions;
 import dev.regent.agent.engine.postgres.process.DataProcesses;
 import dev.regent.agent.engine.postgres.process.Tool;
 import dev.regent.agent.engine.postgres.process.ToolRunner;
@@ -47,12 +49,14 @@ class AdoptionTest {
         client.createStatement().execute("INSERT INTO rows VALUES (1)");
       }
       delayWaitsForTheNextStart(a);
+      assertThat(a.query("SHOW regent.library_version")).as("in a new session").isEqualTo("1");
 
       a.must(new Job.Kill());
       TestNode.await(() -> new DataProcesses(Layout.of(a.settings)).left().isEmpty(), "ended");
       a.must(new Job.Start());
       assertThat(a.view().status()).isEqualTo(PostgresStatus.STANDBY);
       assertThat(a.query("SHOW work_mem")).as("the person's own setting").isEqualTo("7MB");
+      assertThat(a.query("SHOW session_preload_libraries")).isEmpty();
 
       assertThat(Adoption.of(a.settings).startsUnderRegent()).isTrue();
       Adoption.of(a.settings).handBack(true);
@@ -95,6 +99,7 @@ class AdoptionTest {
               data.resolve("pg_hba.conf"),
               data.resolve("pg_ident.conf")),
           true);
+      new SessionLibrary(a.settings, sql, Versions.of(Layout.of(a.settings))).preload();
     }
     sql.rows("SELECT pg_reload_conf()");
     adoption.own();

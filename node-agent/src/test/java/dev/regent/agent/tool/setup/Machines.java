@@ -13,7 +13,8 @@ record Machines(Path directory) {
         new NodeId(name),
         InstalledServers.LOCAL.newest(),
         Optional.of(directory.resolve(name + "-data")),
-        Optional.empty());
+        Optional.empty(),
+        true);
   }
 
   SetupFiles files(String name) {

@@ -42,7 +42,7 @@ class SetupFilesTest {
     DatabaseName orders = new DatabaseName("orders");
     String cluster = Files.readString(Path.of("../config/examples/three-nodes/cluster.conf"));
     Offer offer = new Offer(orders, cluster, Optional.empty(), Optional.empty(), false);
-    var server = new SetupFiles.Server(Path.of("/bin"), directory.resolve("data"), 1L << 30);
+    var server = new SetupFiles.Server(Path.of("/bin"), directory.resolve("data"), 1L << 30, true);
     return new Machines(directory)
         .files("a")
         .draft(new NodeId("a"), offer, Optional.of(server))

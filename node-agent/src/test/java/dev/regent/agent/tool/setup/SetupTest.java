@@ -9,6 +9,7 @@ import dev.regent.config.settings.NodeRole;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.KeyDigest;
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Zone;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,6 +29,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,7 +83,7 @@ class SetupTest {
   private MachineDefaults own(String name) {
     MachineDefaults own = new Machines(directory).own(name);
     Optional<Zone> zone = Optional.ofNullable(zones.get(name)).map(Zone::new);
-    return new MachineDefaults(own.name(), own.programs(), own.data(), zone);
+    return new MachineDefaults(own.name(), own.programs(), own.data(), zone, true);
   }
 
   private SetupFiles files(String name) {
@@ -154,6 +156,26 @@ class SetupTest {
   void aZoneIsRefusedIfTheFirstMachineHasNone() throws Exception {
     zones.put("b", "west");
     assertThat(result(join("b", 2, token(NodeRole.DATA)))).contains("a has no zone");
+  }
+
+  @Test
+  void binariesThatCannotLoadTheCommitLibraryAreRefusedUnlessItIsTurnedOff() throws Exception {
+    Path real = own("b").programs().orElseThrow();
+    Path bin = Files.createDirectory(directory.resolve("bin"));
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Files.createSymbolicLink(bin.resolve("pg_resetwal"), real.resolve("pg_resetwal"));
+    // This server says that it is of a version for which there is no library.
+    Files.writeString(bin.resolve("postgres"), "#!/bin/sh\necho 'postgres (PostgreSQL) 11.22'\n");
+    Files.setPosixFilePermissions(
+        bin.resolve("postgres"), PosixFilePermissions.fromString("rwxr-xr-x"));
+    Function<Boolean, MachineDefaults> machine =
+        has ->
+            new MachineDefaults(
+                new NodeId("b"), Optional.of(bin), own("b").data(), Optional.empty(), has);
+
+    assertThatThrownBy(() -> machine.apply(true).server(ORDERS))
+        .hasMessageContaining("PostgreSQL 11 cannot load Regent's commit library");
+    assertThat(machine.apply(false).server(ORDERS).hasCommitLibrary()).isFalse();
   }
 
   private Path secret(String name) {

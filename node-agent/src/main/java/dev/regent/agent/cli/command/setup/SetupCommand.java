@@ -56,6 +56,12 @@ public final class SetupCommand extends ParsedCommand {
           "Use the PostgreSQL binaries in this directory. The default"
               + " is the newest version that is installed.");
 
+  private static final Option WITHOUT_LIBRARY =
+      Option.flag(
+          "--without-commit-library",
+          "Accept binaries that cannot load the commit library. A failover can then lose"
+              + " canceled commits.");
+
   private final Prompt answers;
   private final Path root;
 
@@ -90,6 +96,7 @@ public final class SetupCommand extends ParsedCommand {
                     ZoneOption.OPTION,
                     DATA,
                     PROGRAMS,
+                    WITHOUT_LIBRARY,
                     SetupQuestions.YES,
                     NodeCommand.CONFIG))
             .withExamples(
@@ -143,7 +150,8 @@ public final class SetupCommand extends ParsedCommand {
         MachineDefaults.name(arguments.value(NAME.name())),
         arguments.value(PROGRAMS.name()).map(Path::of),
         arguments.value(DATA.name()).map(Path::of),
-        ZoneOption.of(arguments));
+        ZoneOption.of(arguments),
+        !arguments.has(WITHOUT_LIBRARY.name()));
   }
 
   private SetupFiles files(Arguments arguments, Terminal terminal) {

@@ -1,6 +1,7 @@
 package dev.regent.agent.engine.postgres.commits;
 
 import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.layout.LibraryList;
 import dev.regent.agent.engine.postgres.server.PeriodicChecks;
 import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.postgres.sql.SqlSession;
@@ -19,7 +20,8 @@ public record CommitLibraryCheck(ServerContext server) implements PeriodicChecks
    * setting in pg_settings only if the library has defined it.
    */
   private static final String STATE =
-      "SELECT EXISTS (SELECT FROM pg_settings WHERE name = ?), current_setting(?, true)";
+      "SELECT EXISTS (SELECT FROM pg_settings WHERE name = ?), current_setting(?, true),"
+          + " current_setting('session_preload_libraries') ~ 'regent_commit[.]so'";
 
   /** The version in regent_commit.c. */
   private static final int VERSION = 1;
@@ -35,19 +37,28 @@ public record CommitLibraryCheck(ServerContext server) implements PeriodicChecks
           + RISK
           + "Load the current one with regent restart once the cluster is redundant";
 
+  private static final String ADOPTED =
+      "PostgreSQL has not been restarted since its adoption, so only its new sessions have the"
+          + " commit library, and "
+          + RISK
+          + "Run regent switchover once the cluster is redundant";
+
   @Override
   public void run(SqlSession session) throws JobFailed, IOException {
     String setting = ServerParameters.PROTECT_COMMITS;
     List<String> state = session.row(STATE, setting, setting);
     boolean isLoaded = state.get(0).equals("t");
+    boolean isAdopted = state.get(2).equals("t");
     boolean fine =
         SettingValues.same(state.get(1), "off")
-            || (isLoaded && session.isTrue(IS_CURRENT, VERSION));
+            || (isLoaded && !isAdopted && session.isTrue(IS_CURRENT, VERSION));
     server
         .warnings()
         .set(
             WarningCode.COMMIT_LIBRARY,
-            fine ? Optional.empty() : Optional.of(isLoaded ? OUTDATED : missing()));
+            fine
+                ? Optional.empty()
+                : Optional.of(isAdopted ? ADOPTED : isLoaded ? OUTDATED : missing()));
   }
 
   private String missing() throws IOException {
@@ -68,7 +79,8 @@ public record CommitLibraryCheck(ServerContext server) implements PeriodicChecks
    * overrides the operator's list in order to add the commit library.
    */
   public Optional<List<String>> pendingLibraries(SqlSession session) throws JobFailed {
-    String running = CommitLibrary.withoutIt(session.value("SHOW shared_preload_libraries"));
+    String running =
+        LibraryList.withoutCommitLibrary(session.value("SHOW shared_preload_libraries"));
     String next = new CommitLibrary(server).operatorsLibraries(session);
     return running.equals(next)
         ? Optional.empty()

@@ -273,6 +273,11 @@ public record Layout(Path data, Path run, PostgresFiles files) {
         "reserve");
   }
 
+  /** Holds the {@code session_preload_libraries} of an adopted server, until Regent starts it. */
+  public Path sessionLibrarySettings() {
+    return run.resolve("session-library.conf");
+  }
+
   /** Holds the {@code shared_preload_libraries} that the server was started with. */
   public Path preloadSettings() {
     return run.resolve("preload.conf");

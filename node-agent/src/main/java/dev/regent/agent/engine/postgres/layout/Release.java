@@ -22,9 +22,6 @@ public record Release(int major, int minor) {
               "checkpoints that remove a slot's WAL too early",
               Map.of(13, 22, 14, 19, 15, 14, 16, 10, 17, 6)),
           new Fix(
-              "failures when synchronized_standby_slots names a missing slot",
-              Map.of(17, 7, 18, 1)),
-          new Fix(
               "standbys that crash on the WAL of an older minor release",
               Map.of(14, 23, 15, 18, 16, 14, 17, 10, 18, 4)),
           new Fix(

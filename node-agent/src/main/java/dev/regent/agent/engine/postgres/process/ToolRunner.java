@@ -44,7 +44,7 @@ public final class ToolRunner {
       Pattern.compile("(?m)^ *(\\d{1,15})/(\\d{1,15}) kB \\(\\d+%\\) copied\\R?");
 
   private static final int TAIL_CHARACTERS = 2000;
-  private static final int MOST_OUTPUT_BYTES = 1 << 20;
+  public static final int MOST_OUTPUT_BYTES = 1 << 20;
   private static final Pattern NOTE = Pattern.compile("(\\d{1,9}) (\\d{1,18})");
 
   private final Layout layout;

@@ -4,20 +4,16 @@ import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.postgres.commits.CommitRelease;
 import dev.regent.agent.engine.postgres.job.JobFailed;
-import dev.regent.agent.engine.postgres.layout.PostgresSettings.Peer;
-import dev.regent.agent.engine.postgres.layout.Versions;
 import dev.regent.agent.engine.postgres.server.ConfigFiles;
 import dev.regent.agent.engine.postgres.server.JobRunner;
 import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.postgres.sql.SqlSession;
 import dev.regent.agent.engine.sql.Sql;
 import dev.regent.protocol.Lsn;
-import dev.regent.protocol.NodeId;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -144,7 +140,6 @@ public final class SyncControl {
     }
     ConfigFiles config = server.config();
     config.writeDynamic(config.dynamic().withSync(ConfigFiles.standbyNames(rule)));
-    config.writeStandbySlots(Versions.of(server.layout()), awaitedByConsumers(rule));
     if (lessAsked) {
       JobRunner.Step reload = job.opens() ? open : server::reload;
       reload.run();
@@ -159,19 +154,6 @@ public final class SyncControl {
     proven = Optional.of(rule);
     return new JobResult.SyncInForce(
         job.revision(), rule, server.lsn("pg_current_wal_insert_lsn()"));
-  }
-
-  /**
-   * Returns the standbys that must have a change before the consumer of a failover slot gets it.
-   * PostgreSQL has no quorum for this, so it waits for all of them.
-   */
-  private List<NodeId> awaitedByConsumers(SyncRule rule) {
-    // Only data nodes are listed, because a witness has no replication slot.
-    return server.peers().now().stream()
-        .map(Peer::node)
-        .filter(
-            node -> rule.isBlocking() || (rule.required() > 0 && rule.standbys().contains(node)))
-        .toList();
   }
 
   /** Returns whether every commit acknowledged under {@code old} also satisfies {@code rule}. */

@@ -17,11 +17,9 @@ import dev.regent.config.postgres.PostgresConf;
 import dev.regent.config.settings.parameters.RemovedSettings;
 import dev.regent.config.settings.parameters.ServerParameters;
 import dev.regent.protocol.Endpoint;
-import dev.regent.protocol.NodeId;
 import dev.regent.protocol.SyncRule;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -43,8 +41,6 @@ public final class ConfigFiles {
    * it, because node names begin with a letter.
    */
   static final String NOBODY = "\"_regent_nobody\"";
-
-  private static final int FIRST_WITH_FAILOVER_SLOTS = 17;
 
   private final PostgresSettings settings;
   private final Layout layout;
@@ -91,7 +87,6 @@ public final class ConfigFiles {
    */
   public void writeForStart(int major, Dynamic dynamic) throws IOException {
     RegentSettings.logOverrides(settings, major, userSettings(major));
-    writeStandbySlots(major, List.of());
     writeSettings(major);
     writeDynamic(dynamic);
     writeHba(false);
@@ -113,35 +108,7 @@ public final class ConfigFiles {
    * file {@code shared}.
    */
   public String text(int major, Path shared) throws IOException {
-    // The include for synchronized_standby_slots comes first, so that a user's own value overrides
-    // it.
-    String standbySlots =
-        major >= FIRST_WITH_FAILOVER_SLOTS && files.exists(standbySlotsFile())
-            ? "include_if_exists = " + Quote.setting(standbySlotsFile().toString()) + "\n"
-            : "";
-    return standbySlots + RegentSettings.text(settings, major, userSettings(major), shared);
-  }
-
-  /** Returns the file with Regent's value of {@code synchronized_standby_slots}. */
-  public Path standbySlotsFile() {
-    return layout.run().resolve("standby-slots.conf");
-  }
-
-  /** Makes the consumers of failover slots wait for these standbys, from the next reload on. */
-  public void writeStandbySlots(int major, List<NodeId> standbys) throws IOException {
-    if (major >= FIRST_WITH_FAILOVER_SLOTS) {
-      String slots =
-          standbys.stream().map(PostgresSettings::slotOf).collect(Collectors.joining(","));
-      boolean isNew = !files.exists(standbySlotsFile());
-      needsReload |=
-          files.replaceIfDifferent(
-              standbySlotsFile(), "synchronized_standby_slots = " + Quote.setting(slots) + "\n");
-      if (isNew && files.exists(layout.config())) {
-        // The configuration file must be rewritten, because an earlier release wrote it without an
-        // include for the new file.
-        writeSettings(major);
-      }
-    }
+    return RegentSettings.text(settings, major, userSettings(major), shared);
   }
 
   /**

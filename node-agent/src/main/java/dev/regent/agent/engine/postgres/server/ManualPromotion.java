@@ -51,6 +51,14 @@ public record ManualPromotion(Layout layout) {
     return Optional.of(read(PROMOTED).equals(Optional.of(newest)) ? newest.next() : newest);
   }
 
+  /**
+   * Returns whether Regent promoted this server onto the timeline, and nobody has done so since.
+   */
+  public boolean isOwn(TimelineId timeline) throws IOException {
+    return from().isEmpty()
+        && List.of(read(PROMOTED), read(PROMOTING)).contains(Optional.of(timeline));
+  }
+
   /** Records a manual promotion durably. Call this before standby.signal is put back. */
   void record() throws IOException {
     Optional<TimelineId> from = from();

@@ -1,6 +1,7 @@
 package dev.regent.agent.engine.postgres.server;
 
 import dev.regent.agent.engine.postgres.layout.Layout;
+import dev.regent.agent.engine.postgres.layout.LibraryList;
 import dev.regent.agent.engine.postgres.layout.PostgresSettings;
 import dev.regent.agent.engine.postgres.layout.Versions;
 import dev.regent.agent.engine.sql.Quote;
@@ -81,6 +82,13 @@ public final class RegentSettings {
     tls.forPoolers().forEach((key, value) -> line(text, key, value));
     text.append("include_if_exists = ").append(path(layout.data().resolve("postgresql.conf")));
     text.append("\n\n# Regent\n");
+    // A copy of an adopted server reads that server's files, and must not load its library.
+    SettingsFiles.values(layout, Set.of("session_preload_libraries"))
+        .forEach((key, value) -> {
+          if (value.contains("regent_commit.so")) {
+            line(text, key, LibraryList.withoutCommitLibrary(value));
+          }
+        });
     own.forEach((key, value) -> line(text, key, value));
     settings.defaultSharedBuffers().ifPresent(size -> line(text, "shared_buffers", size));
     text.append("\n# The whole database's\n");

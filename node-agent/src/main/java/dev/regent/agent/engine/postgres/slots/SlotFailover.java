@@ -194,7 +194,6 @@ public final class SlotFailover {
     List<UserSlot> here = UserSlot.of(own);
     new SlotNotes(SlotNotes.Seen.PRIMARY, here).write(server);
     ahead.look(own, here);
-    warnings.unsynchronized(own, here);
     if (hasLogical) {
       pace.asPrimary(own, here);
     }
@@ -208,7 +207,6 @@ public final class SlotFailover {
     }
     ahead.forget();
     lost.asStandby();
-    warnings.unsynchronized(own, List.of());
     Optional<Peer> primary = primary(server);
     if (primary.isEmpty()) {
       AnchorRepair.withdrawRequest(server);

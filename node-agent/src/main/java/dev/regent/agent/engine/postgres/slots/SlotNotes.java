@@ -88,7 +88,7 @@ public record SlotNotes(
    * other record of those slots after a power loss.
    */
   void write(ServerContext server) throws IOException {
-    if (as != Seen.PRIMARY && hasLogical()) {
+    if (as == Seen.STANDBY || (as == Seen.UNREADY && hasLogical())) {
       server.files().writeIfDifferent(server.layout().slotNotes(), text());
     } else {
       server.files().replaceIfDifferent(server.layout().slotNotes(), text());

@@ -71,7 +71,12 @@ public final class SlotTakeover {
   private boolean isNeeded() {
     return notes.as() == SlotNotes.Seen.PRIMARY
         ? notes.hasLogical() && !server.files().isDirectory(new LogicalAnchor(server).directory())
-        : !notes.slots().isEmpty() || !notes.invalidated().isEmpty();
+        : mayLackSlots() || !notes.slots().isEmpty() || !notes.invalidated().isEmpty();
+  }
+
+  /** Returns whether the old primary may have had logical slots that the notes lack. */
+  private boolean mayLackSlots() {
+    return notes.as() == SlotNotes.Seen.STANDBY && !isSwitchover;
   }
 
   /**
@@ -97,7 +102,7 @@ public final class SlotTakeover {
     notes.invalidated().forEach(name -> lost.put(name, SlotForecast.INVALIDATED));
     List<UserSlot> here = UserSlot.of(own);
     List<UserSlot> wanted = new ArrayList<>();
-    for (UserSlot slot : notes.slots()) {
+    for (UserSlot slot : mayLackSlots() ? RecordedSlots.addedTo(notes, own) : notes.slots()) {
       boolean exists = UserSlot.isIn(here, slot.name());
       if (exists && (!slot.isLogical() || notes.as() == SlotNotes.Seen.PRIMARY)) {
         continue;

@@ -1,6 +1,5 @@
 package dev.regent.agent.engine.postgres.slots;
 
-import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.layout.Layout;
 import dev.regent.agent.engine.postgres.server.ConfigFiles;
 import dev.regent.agent.engine.postgres.server.ServerContext;
@@ -13,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -50,30 +48,6 @@ record SlotWarnings(ServerContext server) {
         "These replication slots did not follow to the new primary",
         slots,
         "Create them there and resynchronize their consumers.");
-  }
-
-  /**
-   * Warns about the failover slots of a primary that does not use Regent's value of {@code
-   * synchronized_standby_slots}.
-   */
-  void unsynchronized(SqlSession own, List<UserSlot> slots) throws JobFailed {
-    Map<String, String> found = new TreeMap<>();
-    if (slots.stream().anyMatch(UserSlot::failover)) {
-      String source =
-          own.value("SELECT sourcefile FROM pg_settings WHERE name = 'synchronized_standby_slots'");
-      if (!source.equals(server.config().standbySlotsFile().toString())) {
-        String why =
-            source.isEmpty()
-                ? "PostgreSQL has not read Regent's synchronized_standby_slots"
-                : "synchronized_standby_slots is overridden in " + Quote.forMessage(source);
-        slots.stream().filter(UserSlot::failover).forEach(slot -> found.put(slot.name(), why));
-      }
-    }
-    set(
-        WarningCode.SLOTS_UNSYNCHRONIZED,
-        "The consumers of these failover slots may get ahead of the synchronous standbys",
-        found,
-        "Remove your own value of that setting. If there is none, switch over once.");
   }
 
   /**

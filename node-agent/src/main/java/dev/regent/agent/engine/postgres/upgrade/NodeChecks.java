@@ -2,6 +2,8 @@ package dev.regent.agent.engine.postgres.upgrade;
 
 import dev.regent.agent.engine.postgres.backup.BackupFailed;
 import dev.regent.agent.engine.postgres.backup.PgBackRestVersion;
+import dev.regent.agent.engine.postgres.commits.CommitLibrary;
+import dev.regent.agent.engine.postgres.commits.LibraryInstaller;
 import dev.regent.agent.engine.postgres.health.HostRequirements;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.layout.Layout;
@@ -83,6 +85,7 @@ record NodeChecks(ServerContext server, Path binaries, int to) {
     return Stream.of(
             extensions(),
             libraries(),
+            commitLibrary(),
             locales(),
             tablespaces(),
             space(),
@@ -130,6 +133,14 @@ record NodeChecks(ServerContext server, Path binaries, int to) {
         .map(names ->
             "the libraries %s are not installed for PostgreSQL %d; install them in %s"
                 .formatted(names, to, directory));
+  }
+
+  private Optional<String> commitLibrary() throws JobFailed, IOException {
+    return new CommitLibrary(server).isOff()
+        ? Optional.empty()
+        : new LibraryInstaller(server.settings(), to)
+            .refusal(binaries)
+            .map(why -> why + "; see regent explain commit-library");
   }
 
   private boolean isLibrary(Path directory, String name) {

@@ -7,6 +7,8 @@ import dev.regent.agent.engine.postgres.Programs;
 import dev.regent.agent.engine.postgres.TestCluster;
 import dev.regent.agent.engine.postgres.TestNode;
 import dev.regent.agent.engine.postgres.layout.Layout;
+import dev.regent.agent.engine.postgres.layout.LibraryList;
+import dev.regent.agent.engine.postgres.layout.PostgresSettings;
 import dev.regent.agent.engine.postgres.layout.Versions;
 import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.postgres.server.SettingsFiles;
@@ -19,6 +21,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("process")
 class CommitLibraryTest {
@@ -26,9 +30,11 @@ class CommitLibraryTest {
 
   @Test
   void theLibraryIsRemovedWhereverAnOperatorHasCopiedIt() {
-    assertThat(CommitLibrary.withoutIt("a,\"/x,y/regent_commit.so\", b")).isEqualTo("a, b");
-    assertThat(CommitLibrary.withoutIt("/x/regent_commit.so, \"b\"")).isEqualTo("\"b\"");
-    assertThat(CommitLibrary.withoutIt("\"a\", \"/x/regent_commit.so\"")).isEqualTo("\"a\"");
+    assertThat(LibraryList.withoutCommitLibrary("a,\"/x,y/regent_commit.so\", b"))
+        .isEqualTo("a, b");
+    assertThat(LibraryList.withoutCommitLibrary("/x/regent_commit.so, \"b\"")).isEqualTo("\"b\"");
+    assertThat(LibraryList.withoutCommitLibrary("\"a\", \"/x/regent_commit.so\""))
+        .isEqualTo("\"a\"");
   }
 
   @Test
@@ -80,13 +86,31 @@ class CommitLibraryTest {
       assertThat(missing(a)).contains("has none for PostgreSQL 99");
 
       Path damaged = Files.writeString(a.root.resolve("damaged.so"), "not a library");
-      assertThat(new LibraryProbe(server).refusal(damaged).orElseThrow()).contains("too short");
+      assertThat(LibraryProbe.ofServer(a.settings).refusal(damaged).orElseThrow())
+          .contains("too short");
 
       int other = Versions.of(server.layout()) == 17 ? 18 : 17;
       assumeTrue(Programs.areIn(Programs.of(other)), "another version of PostgreSQL is needed");
       assertThat(library.prepare(other)).isEmpty();
       // The linker refuses it first if that version has a function which this server lacks.
       assertThat(missing(a)).containsAnyOf("version mismatch", "undefined symbol");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {13, 14, 15, 16, 17, 18, 19})
+  void binariesAreTriedWithoutADataDirectory(int major) throws Exception {
+    assumeTrue(Programs.areIn(Programs.of(major)), "that version is needed");
+    try (TestCluster cluster = new TestCluster("a")) {
+      PostgresSettings settings = cluster.get(0).settings;
+      assertThat(new LibraryInstaller(settings, major).refusal(Programs.of(major))).isEmpty();
+
+      Path other = Files.writeString(cluster.get(0).root.resolve("other.so"), "not a library");
+      assertThat(
+              LibraryProbe.ofBinaries(settings, Programs.of(major), major)
+                  .refusal(other)
+                  .orElseThrow())
+          .contains("too short");
     }
   }
 

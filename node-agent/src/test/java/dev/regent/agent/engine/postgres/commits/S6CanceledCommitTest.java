@@ -11,8 +11,6 @@ import dev.regent.agent.engine.postgres.TestNode;
 import dev.regent.agent.engine.postgres.server.FastShutdown;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.message.Remedy;
-import dev.regent.protocol.report.WarningCode;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -170,7 +168,7 @@ class S6CanceledCommitTest {
   }
 
   @Test
-  void withoutTheLibraryTheRowIsLostAndTheRewindSaysSo() throws Exception {
+  void withoutTheLibraryTheRowIsLost() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = cluster.get(0);
       TestNode b = cluster.get(1);
@@ -186,14 +184,8 @@ class S6CanceledCommitTest {
       }
       a.must(new Job.Kill());
       Nodes.lead(b, 3);
-      a.follow(b, Remedy.REWIND);
-      a.restartEngine();
 
       assertThat(b.query(COUNT)).isEqualTo("0");
-      String notice = lostCommits(a);
-      assertThat(notice).contains("clients may have seen", "/LOST.txt");
-      Files.delete(Path.of(notice.substring(notice.lastIndexOf(' ') + 1)));
-      assertThat(lostCommits(a)).isEmpty();
     }
   }
 
@@ -227,10 +219,5 @@ class S6CanceledCommitTest {
     } catch (SQLException refused) {
       return true;
     }
-  }
-
-  private static String lostCommits(TestNode node) throws Exception {
-    return Nodes.warning(
-        node, server -> _ -> PossibleLoss.report(server), WarningCode.CANCELED_COMMITS_LOST);
   }
 }

@@ -96,6 +96,40 @@ class SlotTakeoverTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFailoverKeepsASlotThatTheStandbysAgentHasNeverSeen(boolean isBySql) throws Exception {
+    try (Pair pair = Pair.of(Programs.chosen())) {
+      TestNode a = pair.a();
+      TestNode b = pair.b();
+      a.becomeFirstPrimary();
+      b.follow(a, Remedy.NONE);
+      until(() -> knows(b, 0), a, b, "b is ready to take over slots");
+      a.sync(new SyncRule(1, List.of(b.id)));
+      String url =
+          "jdbc:postgresql://%s/postgres?preferQueryMode=simple&assumeMinServerVersion=13%s"
+              .formatted(a.endpoint, isBySql ? "" : "&replication=database");
+      String create = isBySql ? CREATE : "CREATE_REPLICATION_SLOT cdc LOGICAL test_decoding";
+      try (Connection client = DriverManager.getConnection(url, "app", "app")) {
+        client.createStatement().execute(create);
+        client.createStatement().execute(create.replace("cdc", "dropped"));
+        a.insert(1);
+        client
+            .createStatement()
+            .execute(
+                isBySql
+                    ? "SELECT pg_drop_replication_slot('dropped')"
+                    : "DROP_REPLICATION_SLOT dropped");
+      }
+      assertThat(knows(b, 0)).isTrue();
+
+      failOver(a, b, 3);
+
+      assertThat(b.query(SLOTS)).isEqualTo("cdc");
+      assertThat(changes(b)).contains("id[integer]:1");
+    }
+  }
+
   @Test
   void aSlotThatIsBehindSurvivesAFailoverToARewoundNode() throws Exception {
     try (Pair pair = Pair.of(Programs.chosen())) {
@@ -252,22 +286,11 @@ class SlotTakeoverTest {
       run(b, "SET synchronous_commit = local", "INSERT INTO rows VALUES (2)");
       FutureTask<String> consumer = new FutureTask<>(() -> changes(b));
       Thread.ofVirtual().start(consumer);
-      String waits =
-          "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'WaitForStandbyConfirmation'";
+      String waits = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
       until(() -> consumer.isDone() || b.query(waits).equals("1"), b, b, "the consumer has asked");
       assertThat(consumer).isNotDone();
       b.sync(SyncRule.NONE);
       assertThat(consumer.get(1, TimeUnit.MINUTES)).contains("id[integer]:2");
-
-      Path own = b.settings.dataDirectory().resolve("postgresql.conf");
-      String before = Files.readString(own);
-      Files.writeString(own, before + "synchronized_standby_slots = 'regent_a'\n");
-      b.sync(SyncRule.NONE);
-      pair.awaitWarning(b, WarningCode.SLOTS_UNSYNCHRONIZED, "overridden in " + own);
-      assertThat(b.query("SHOW synchronized_standby_slots")).isEqualTo("regent_a");
-      Files.writeString(own, before);
-      b.must(new Job.Reload(b.next()));
-      until(() -> warning(b, WarningCode.SLOTS_UNSYNCHRONIZED).isEmpty(), b, b, "the warning ends");
     }
   }
 
