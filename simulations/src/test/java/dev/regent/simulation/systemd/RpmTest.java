@@ -130,7 +130,8 @@ class RpmTest extends PackagedCluster {
           head -c 24 /dev/urandom | base64 >trial/state/secrets/$role.password
         done
         echo "regent.cluster.security.keys { $(regent key --config trial/a.conf)
-          b = \\"$(echo b | sha256sum | cut -c-64)\\", w = \\"$(echo w | sha256sum | cut -c-64)\\" }" >>trial/a.conf
+          b = \\"$(echo b | sha256sum | cut -c-64)\\"
+          w = \\"$(echo w | sha256sum | cut -c-64)\\" }" >>trial/a.conf
         """);
     String findings = hosts.attempt(A, "regent doctor --config trial/a.conf").output();
     assertThat(findings).contains("in /usr/pgsql-17/bin", "systemctl disable --now postgresql-17");

@@ -30,7 +30,8 @@ final class PoolerLogins {
   private static final String END_REVOKED =
       "SELECT pg_terminate_backend(pid), usename, a.datname FROM pg_stat_activity a"
           + " JOIN pg_roles r ON r.oid = usesysid JOIN pg_database d ON d.oid = datid"
-          + " LEFT JOIN pg_stat_ssl USING (pid) WHERE NOT rolsuper AND backend_type = 'client backend'"
+          + " LEFT JOIN pg_stat_ssl USING (pid)"
+          + " WHERE NOT rolsuper AND backend_type = 'client backend'"
           + " AND (client_dn = ? OR client_addr IN"
           + " (SELECT client_addr FROM pg_stat_activity WHERE starts_with(usename, ?)))"
           + " AND NOT (datallowconn AND datconnlimit <> 0 AND rolconnlimit <> 0"

@@ -130,8 +130,8 @@ public final class ContainerReplacement {
             .toList();
     return Optional.of(
             Finding.obstacle(
-                    ("pg_hba.conf admits clients without a password (line %s), which on the machine's"
-                            + " network would include its other users and its neighbors")
+                    ("pg_hba.conf admits clients without a password (line %s), which on the"
+                            + " machine's network would include its other users and its neighbors")
                         .formatted(MessageText.few(lines, ", ")))
                 .endedBy("change those rules to scram-sha-256, or delete them"))
         .filter(_ -> !lines.isEmpty());

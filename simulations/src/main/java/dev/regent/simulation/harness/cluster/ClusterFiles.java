@@ -209,11 +209,7 @@ public final class ClusterFiles {
             .filter(node -> node.witness() || !plan.spares().contains(node.id()))
             .map(node -> node.id().name())
             .collect(Collectors.joining(", "));
-    String copies =
-        nodes.stream()
-            .filter(node -> !node.witness())
-            .map(this::copy)
-            .collect(Collectors.joining(", "));
+    List<String> copies = nodes.stream().filter(node -> !node.witness()).map(this::copy).toList();
     return """
     # Written by regent demo: what all nodes share.
     regent.profile = %s
@@ -239,7 +235,7 @@ public final class ClusterFiles {
             plan.secured() ? new NodeKeys(plan).text() : "",
             ClusterPlan.DATABASE,
             voters,
-            copies,
+            String.join(", ", copies),
             plan.terms().mode().name().toLowerCase(Locale.ROOT),
             plan.terms().confirmations(),
             witnessWal() + plan.vip().map(ClusterFiles::vip).orElse(""));

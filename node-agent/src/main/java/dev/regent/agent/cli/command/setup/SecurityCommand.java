@@ -140,7 +140,8 @@ public final class SecurityCommand extends ParsedCommand {
       terminal
           .out()
           .println(
-              "Secured. Replication does not require TLS yet; see postgres-tls in docs/security.md.");
+              "Secured. Replication does not require TLS yet;"
+                  + " see postgres-tls in docs/security.md.");
     }
   }
 

@@ -82,13 +82,7 @@ public final class RegentSettings {
     tls.forPoolers().forEach((key, value) -> line(text, key, value));
     text.append("include_if_exists = ").append(path(layout.data().resolve("postgresql.conf")));
     text.append("\n\n# Regent\n");
-    // A copy of an adopted server reads that server's files, and must not load its library.
-    SettingsFiles.values(layout, Set.of("session_preload_libraries"))
-        .forEach((key, value) -> {
-          if (value.contains("regent_commit.so")) {
-            line(text, key, LibraryList.withoutCommitLibrary(value));
-          }
-        });
+    omitSessionLibrary(text, layout);
     own.forEach((key, value) -> line(text, key, value));
     settings.defaultSharedBuffers().ifPresent(size -> line(text, "shared_buffers", size));
     text.append("\n# The whole database's\n");
@@ -116,6 +110,16 @@ public final class RegentSettings {
       text.append("include_if_exists = ").append(path(layout.delay())).append('\n');
     }
     return text.toString();
+  }
+
+  /** A copy of an adopted server reads that server's files, and must not load its library. */
+  private static void omitSessionLibrary(StringBuilder text, Layout layout) throws IOException {
+    SettingsFiles.values(layout, Set.of("session_preload_libraries"))
+        .forEach((key, value) -> {
+          if (value.contains("regent_commit.so")) {
+            line(text, key, LibraryList.withoutCommitLibrary(value));
+          }
+        });
   }
 
   /**

@@ -67,7 +67,8 @@ record WalFetch(
   private WalPosition cutBack(BatchedFetch.Source source, WalPosition own, Lineage lineage)
       throws JobFailed, IOException {
     String diverged =
-        "this node has WAL up to %s, which is not in that history%s; only the last primary can take over";
+        "this node has WAL up to %s, which is not in that history%s;"
+            + " only the last primary can take over";
     Optional<WalPosition> fork = Optional.empty();
     if (new ManualPromotion(server.layout()).isOwn(own.timeline())) {
       var wal =
