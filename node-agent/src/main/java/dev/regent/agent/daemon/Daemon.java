@@ -99,16 +99,18 @@ public final class Daemon implements AutoCloseable {
     var node =
         new NodeParts(
             settings, clock, new CompletableFuture<>(), security.latest(), services, this::lost);
-    CompletableFuture<List<DatabaseServices>> opening =
-        CompletableFuture.supplyAsync(
-            new DatabaseOpener(node, keepers)::openAll, Thread::startVirtualThread);
     CompletableFuture<Optional<MemberTls>> readying =
         CompletableFuture.supplyAsync(security::readyTls, Thread::startVirtualThread);
+    CompletableFuture<List<DatabaseServices>> opening =
+        CompletableFuture.supplyAsync(
+                new DatabaseOpener(node, keepers)::openAll, Thread::startVirtualThread)
+            .thenCombine(readying, Daemon::resumeRelays);
     this.journal = Journal.open(settings.local().journal());
     Optional<MemberTls> tls = await(readying);
     this.cluster = startCluster(node, tls, keepers);
     node.cluster().complete(cluster);
     this.databases = await(opening);
+
     this.access =
         new NodeAccess(
             node,
@@ -203,6 +205,12 @@ public final class Daemon implements AutoCloseable {
     exiting = true;
     ended.countDown();
     LogFlusher.print();
+  }
+
+  private static List<DatabaseServices> resumeRelays(
+      List<DatabaseServices> opened, Optional<MemberTls> tls) {
+    opened.forEach(database -> database.resumeRelay(tls));
+    return opened;
   }
 
   private static <T> T await(CompletableFuture<T> opening) throws Refused {

@@ -24,6 +24,7 @@ import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.health.NodeHealth;
+import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.pooler.PoolerReport;
 import dev.regent.protocol.report.NodeReport;
 import java.io.IOException;
@@ -102,6 +103,14 @@ final class DataNode implements AutoCloseable {
     postgres().ifPresent(it -> it.server().config().onOpen(() -> started.tell(opened)));
   }
 
+  void resumeRelay() {
+    engine.relay(lastOrder().read().flatMap(Instruction::witness));
+  }
+
+  private InstructionFile lastOrder() {
+    return new InstructionFile(stateDirectory(), database.name(), node.settings().local().self());
+  }
+
   private AgentPorts ports(ClusterSystem cluster, AgentServices services) {
     ClusterSettings settings = node.settings().cluster();
     NodeId self = node.settings().local().self();
@@ -110,7 +119,7 @@ final class DataNode implements AutoCloseable {
             self, database, settings.lease(), settings.election(), watchdogTtl(settings)),
         engine,
         guard,
-        new InstructionFile(stateDirectory(), database.name(), self),
+        lastOrder(),
         Workers.virtualThreads(),
         node.clock()::now,
         InstantSource.system(),

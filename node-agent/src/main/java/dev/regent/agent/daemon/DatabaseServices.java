@@ -65,13 +65,23 @@ final class DatabaseServices {
     return context;
   }
 
+  /**
+   * Resumes sending WAL to the witness as the last order says. This needs no voter, and commits
+   * wait for it while only the witness confirms them.
+   */
+  void resumeRelay(Optional<MemberTls> tls) {
+    context.orders().limitRelay(Optional::empty);
+    context.engine().ifPresent(engine -> tls.ifPresent(engine.witness()::secure));
+    context.dataNode().ifPresent(DataNode::resumeRelay);
+  }
+
   /** Starts the services, after which the node takes part in the database cluster. */
   void startAll(Optional<MemberTls> tls, StorePorts storePorts) {
     start(hooks);
     // The notification program runs only on a node that belongs to this database cluster.
     start(new Notifier(context, hooks.notifyProgram().filter(_ -> context.isMember())));
     if (context.dataNode().isPresent()) {
-      context.engine().ifPresent(engine -> tls.ifPresent(engine.witness()::secure));
+
       startDataNode(context.dataNode().get());
     } else {
       start(new StoreService(context, tls, storePorts));

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,7 +65,7 @@ public final class OrderGuard implements Service {
   /** Starts the service. Call this before the agent starts. */
   @Override
   public void start(Tasks tasks) {
-    limitRelay();
+    limitRelay(context::accepted);
     if (orders.isPresent()) {
       tasks.every("orders-" + database.name(), Duration.ofMillis(1), this::updateAndWait);
     }
@@ -94,7 +95,7 @@ public final class OrderGuard implements Service {
       LOG.warn(
           "The accepted orders of {} were not saved: {}", database.name(), failed.getMessage());
     }
-    limitRelay();
+    limitRelay(context::accepted);
     Optional<String> warning =
         orders
             .get()
@@ -128,10 +129,15 @@ public final class OrderGuard implements Service {
         : SignedOrders.Releases.UNCERTAIN;
   }
 
-  private void limitRelay() {
+  /** Lets WAL go only to a witness that is accepted, given the ledger's state if it is known. */
+  public void limitRelay(Supplier<Optional<DatabaseState>> ledger) {
     engine.ifPresent(it ->
         it.witness()
-            .relayOnlyIf(plan -> accepted().map(own -> own.allowsRelay(plan)).orElse(true)));
+            .relayOnlyIf(plan ->
+                orders
+                    .flatMap(own -> own.accepted(ledger.get()))
+                    .map(own -> own.allowsRelay(plan))
+                    .orElse(true)));
   }
 
   private Optional<VoterState> voter() {
