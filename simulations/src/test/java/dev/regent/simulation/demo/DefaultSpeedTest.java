@@ -1,0 +1,123 @@
+package dev.regent.simulation.demo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.simulation.drill.DrillResult;
+import dev.regent.simulation.drill.Drills;
+import dev.regent.simulation.drill.fault.Faults;
+import dev.regent.simulation.harness.cluster.ClusterFiles;
+import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.control.RedundancyWatch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Compares the default, protection mode with WAL on the witness, with availability mode without it.
+ * The two clusters take turns, because the speed of a shared machine drifts.
+ */
+@Tag("benchmark")
+@Isolated
+@ExtendWith(ArchivedClasses.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class DefaultSpeedTest {
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final int FAULTS = 7;
+  private static final int LOADS = 21;
+
+  private Side installed;
+  private Side availability;
+
+  private record Side(LocalCluster cluster, Drills drills) {
+    static Side of(ClusterPlan plan) throws IOException {
+      LocalCluster cluster = new LocalCluster(plan.withKeys(), _ -> {});
+      cluster.start(false);
+      cluster.awaitReady();
+      return new Side(cluster, new Drills(cluster, Drills.Audience.none()));
+    }
+
+    double outage(String fault) {
+      DrillResult result = drills.run(Faults.named(List.of(fault)).subList(0, 1), 1).getFirst();
+      assertThat(result.isPassed()).as(result.toString()).isTrue();
+      return result.outageMs();
+    }
+
+    String pgbench(String options) throws IOException {
+      Path log = cluster.scratch().resolve("pgbench.log");
+      Files.deleteIfExists(log);
+      List<String> arguments = new ArrayList<>(List.of(options.split(" ")));
+      arguments.add(cluster.plan().connection() + " password=" + cluster.client().password());
+      cluster.programs().run(log, "pgbench", arguments);
+      return Files.readString(log);
+    }
+
+    double throughput() throws IOException {
+      String output = pgbench("--no-vacuum --protocol=prepared --client=4 --time=1");
+      return Double.parseDouble(output.replaceFirst("(?s).*tps = ([0-9.]+).*", "$1"));
+    }
+  }
+
+  @BeforeAll
+  void start(@TempDir Path directory) throws IOException {
+    installed = Side.of(DemoClusterTest.plan(directory.resolve("installed")));
+    availability = Side.of(DemoClusterTest.availabilityPlan(directory.resolve("availability")));
+  }
+
+  @AfterAll
+  void stop() throws IOException {
+    for (Side side : List.of(installed, availability)) {
+      side.cluster().close();
+      new ClusterFiles(side.cluster().plan()).clear();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"switchover", "postmaster-killed", "node-killed"})
+  void aRoleChangeTakesAtMostATenthOfASecondLonger(String fault) {
+    List<Double> with = new ArrayList<>();
+    List<Double> without = new ArrayList<>();
+    for (int run = 0; run < FAULTS; run++) {
+      with.add(installed.outage(fault));
+      without.add(availability.outage(fault));
+    }
+    assertThat(median(fault + " in ms, default", with))
+        .isLessThanOrEqualTo(median(fault + " in ms, availability", without) + 100);
+  }
+
+  @Test
+  void pgbenchKeepsItsThroughput() throws IOException {
+    for (Side side : List.of(installed, availability)) {
+      RedundancyWatch.awaitCalm(side.cluster(), LIMIT);
+      side.pgbench("--initialize --scale=4");
+    }
+    List<Double> ratios = new ArrayList<>();
+    for (int run = 0; run < LOADS; run++) {
+      double first = installed.throughput();
+      double middle = availability.throughput() + availability.throughput();
+      ratios.add((first + installed.throughput()) / middle);
+    }
+    assertThat(median("ratio of throughputs", ratios)).isGreaterThanOrEqualTo(0.97);
+  }
+
+  private static double median(String name, List<Double> values) {
+    List<Double> sorted = values.stream().sorted().toList();
+    double median = sorted.get(sorted.size() / 2);
+    System.out.printf(
+        "MEASURED %s: %.3f of %s%n", name, median, sorted.stream().map("%.2f"::formatted).toList());
+    return median;
+  }
+}
