@@ -55,6 +55,11 @@ record LifePlan(Untidiness untidiness, List<Step> steps) {
     if (work().contains(Work.PREPARED)) {
       settings.putAll(UntidyWorkload.SETTINGS);
     }
+    if (!work().isEmpty()) {
+      // An online upgrade needs one of each for every database that the workload creates.
+      Stream.of("max_replication_slots", "max_wal_senders", "max_worker_processes")
+          .forEach(name -> settings.put(name, "20"));
+    }
     if (untidiness.hasOwnArchive()) {
       settings.putAll(new OwnArchive(Path.of(Machines.REPOSITORY)).settings());
     }
