@@ -70,6 +70,7 @@ class ArchitectureTest {
     "dev.regent.agent.guard.core..",
     "dev.regent.agent.service.health.core..",
     "dev.regent.agent.service.pooler.address.core..",
+    "dev.regent.agent.engine.core..",
     "dev.regent.agent.engine.witness.core..",
     "dev.regent.agent.service.notify.core..",
     "dev.regent.agent.service.pooler.core..",

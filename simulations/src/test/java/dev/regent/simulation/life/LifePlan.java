@@ -57,7 +57,7 @@ record LifePlan(Untidiness untidiness, List<Step> steps) {
     }
     if (!work().isEmpty()) {
       // An online upgrade needs one of each for every database that the workload creates.
-      Stream.of("max_replication_slots", "max_wal_senders", "max_worker_processes")
+      Stream.of("max_replication_slots", "max_worker_processes")
           .forEach(name -> settings.put(name, "20"));
     }
     if (untidiness.hasOwnArchive()) {

@@ -12,7 +12,7 @@ import dev.regent.protocol.state.Promotion;
 import dev.regent.protocol.wal.Lineage;
 import dev.regent.protocol.witness.StoreMark;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The rules for the witness's WAL store. They apply to the witness itself, to the relay, which
@@ -88,7 +88,9 @@ public final class StoreRules {
    */
   public static Optional<WalPosition> cutPoint(
       DiscardRule.Own own, SystemId systemId, WalPosition storeEnd, Lineage lineage) {
-    var successor = new DiscardRule.Primary(systemId, lineage, storeEnd.lsn(), Set.of(), Set.of());
+    var successor =
+        new DiscardRule.Primary(
+            systemId, lineage, storeEnd.lsn(), new TreeSet<>(), new TreeSet<>());
     return lineage.forks().stream()
         .filter(fork -> fork.timeline().equals(own.lineage().timeline()))
         .filter(_ -> lineage.forks().containsAll(own.lineage().forks()))
