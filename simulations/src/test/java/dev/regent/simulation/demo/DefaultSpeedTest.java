@@ -8,6 +8,7 @@ import dev.regent.simulation.drill.fault.Faults;
 import dev.regent.simulation.harness.cluster.ClusterFiles;
 import dev.regent.simulation.harness.cluster.ClusterPlan;
 import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.cluster.NodePlan;
 import dev.regent.simulation.harness.control.RedundancyWatch;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,8 +75,18 @@ class DefaultSpeedTest {
   @BeforeAll
   void start(@TempDir Path directory) throws IOException {
     installed = Side.of(DemoClusterTest.plan(directory.resolve("installed")));
-    availability = Side.of(DemoClusterTest.availabilityPlan(directory.resolve("availability")));
+    ClusterPlan plan = DemoClusterTest.availabilityPlan(directory.resolve("availability"));
+    List<NodePlan> nodes = plan.nodes().stream().map(DefaultSpeedTest::moved).toList();
+    availability = Side.of(DemoFilesTest.with(plan, nodes, List.of()));
   }
+
+  /** Every secured node has the same HTTPS port, so the second cluster needs other addresses. */
+  private static NodePlan moved(NodePlan node) {
+    String address = node.address().replace("127.0.0.", "127.0.1.");
+    return new NodePlan(
+        node.id(), node.witness(), address, node.ports(), node.files(), node.network());
+  }
+
 
   @AfterAll
   void stop() throws IOException {

@@ -134,7 +134,7 @@ class DemoFilesTest {
         node.id(), node.witness(), node.address(), usual, node.files(), node.network());
   }
 
-  private static ClusterPlan with(ClusterPlan plan, List<NodePlan> nodes, List<NodeId> spares) {
+  static ClusterPlan with(ClusterPlan plan, List<NodePlan> nodes, List<NodeId> spares) {
     return new ClusterPlan(
         plan.place(),
         plan.programs(),

@@ -28,7 +28,7 @@ record Machines(PackagedCluster setup, SystemdHosts hosts, Path file, String pas
   /** The cluster starts with the first version, and each upgrade goes to the next. */
   static final List<Integer> VERSIONS =
       Optional.ofNullable(Integer.getInteger("regent.postgresql"))
-          .map(first -> Stream.of(first, 17, 18).filter(it -> it >= first).distinct().toList())
+          .map(first -> Stream.of(first, 16, 17).filter(it -> it >= first).distinct().toList())
           .orElse(List.of(13, 16, 17));
 
   /** The machines have this version's package. */
