@@ -96,6 +96,12 @@ final class PooledServer implements PortController.Surroundings, AutoCloseable {
     settings = Optional.of(new PortSettings(SHARE, true, trusted.certificate(), logins));
   }
 
+  /** Configures the ports as those of an application machine. */
+  void configure(MachineKey key, int rulesHash) {
+    var logins = new PortSettings.OnApplicationMachine(key, "postgres", rulesHash);
+    settings = Optional.of(new PortSettings(SHARE, true, authority.certificate(), logins));
+  }
+
   void hear(TestReport... reports) {
     hear(primary.id, reports);
   }

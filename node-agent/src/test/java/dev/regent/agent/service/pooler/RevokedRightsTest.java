@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.agent.engine.postgres.TestNode;
 import dev.regent.agent.engine.sql.Quote;
 import dev.regent.protocol.pooler.PoolerPort;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,6 +56,42 @@ class RevokedRightsTest {
         logins.withdraw();
       }
     }
+  }
+
+  @Test
+  void anApplicationMachineLogsInAnewWhenTheRulesChange() throws Exception {
+    assumeTrue(PgBouncerProgram.problem().isEmpty(), "this test needs PgBouncer on PATH");
+    try (PooledServer server = new PooledServer()) {
+      server.start();
+      MachineKey key =
+          MachineRoles.invite(server.primary.latest, server.primary.endpoint, "web", List.of("t0"))
+              .orElseThrow();
+      server.execute("ALTER ROLE \"%s\" VALID UNTIL 'infinity'".formatted(key.role()));
+      server.configure(key, 1);
+      server.hear(TestReport.primary(server.primary.id, 1));
+      server.awaitPorts(port -> !port.paused() && port.refusal().isEmpty());
+      List<Integer> before = backends(server);
+      assertThat(backends(server)).isEqualTo(before);
+
+      server.configure(key, 2);
+      assertThat(server.problems()).isEmpty();
+
+      TestNode.await(() -> Collections.disjoint(backends(server), before), "new connections");
+    }
+  }
+
+  private static List<Integer> backends(PooledServer server) {
+    List<Integer> backends = new ArrayList<>();
+    for (PoolerPort port : List.of(PoolerPort.TRANSACTION, PoolerPort.SESSION)) {
+      try (Connection client = server.connect(port, "t0", "t0");
+          ResultSet row = client.createStatement().executeQuery("SELECT pg_backend_pid()")) {
+        row.next();
+        backends.add(row.getInt(1));
+      } catch (SQLException failed) {
+        throw new AssertionError(failed);
+      }
+    }
+    return backends;
   }
 
   private static void use(PooledServer server, String tenant) throws SQLException {
