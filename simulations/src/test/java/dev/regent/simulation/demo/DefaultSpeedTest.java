@@ -16,11 +16,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -35,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Isolated
 @ExtendWith(ArchivedClasses.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.MethodName.class)
 class DefaultSpeedTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int FAULTS = 7;
@@ -45,7 +50,9 @@ class DefaultSpeedTest {
 
   private record Side(LocalCluster cluster, Drills drills) {
     static Side of(ClusterPlan plan) throws IOException {
-      LocalCluster cluster = new LocalCluster(plan.withKeys(), _ -> {});
+      Map<String, String> settings = new TreeMap<>(plan.settings());
+      settings.put("autovacuum", "off");
+      LocalCluster cluster = new LocalCluster(plan.withKeys().withSettings(settings), _ -> {});
       cluster.start(false);
       cluster.awaitReady();
       return new Side(cluster, new Drills(cluster, Drills.Audience.none()));
@@ -87,7 +94,6 @@ class DefaultSpeedTest {
         node.id(), node.witness(), address, node.ports(), node.files(), node.network());
   }
 
-
   @AfterAll
   void stop() throws IOException {
     for (Side side : List.of(installed, availability)) {
@@ -114,6 +120,8 @@ class DefaultSpeedTest {
     for (Side side : List.of(installed, availability)) {
       RedundancyWatch.awaitCalm(side.cluster(), LIMIT);
       side.pgbench("--initialize --scale=4");
+      // This writes the full-page images, and lets the daemons' compilers finish.
+      side.pgbench("--no-vacuum --protocol=prepared --client=4 --time=20");
     }
     List<Double> ratios = new ArrayList<>();
     for (int run = 0; run < LOADS; run++) {

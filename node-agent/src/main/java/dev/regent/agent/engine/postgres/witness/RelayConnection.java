@@ -45,7 +45,7 @@ final class RelayConnection {
    * How long WAL is collected before it is sent while no commit waits for the witness, so that one
    * flush covers all commits of that period.
    */
-  private static final Duration GATHERING = Duration.ofMillis(50);
+  private static final Duration GATHERING = Duration.ofMillis(100);
 
   private static final long OVERTAKEN_BYTES = 64L << 20;
   private static final long LEAST_ROOM_BYTES = 1L << 20;
@@ -58,6 +58,7 @@ final class RelayConnection {
   private final Lsn oldestNeeded;
   private final Lsn caughtUpAt;
   private final RolePasswords passwords;
+  private final ByteBuffer unsent = ByteBuffer.allocate(Frame.MOST_WAL_BYTES);
   private boolean hasFormerKey;
 
   private record Flush(long bytes, long startNanos) {}
@@ -279,24 +280,34 @@ final class RelayConnection {
     relay.confirmed(new StoreMark(target.id(), flushed), flushed.lsn().isAtLeast(caughtUpAt));
   }
 
+  /** Each commit is a message of its own, and they share frames because those cost far more. */
   private WalPosition sendBatch(WalStream stream, WalCipher cipher, WalPosition from)
       throws JobFailed, IOException {
     WalPosition sent = from;
-    do {
-      ByteBuffer wal = stream.next();
-      if (relay.isUnneeded() && sent.equals(from) && !stream.isBehind() && wal.hasRemaining()) {
-        Waits.pause(GATHERING);
+    ByteBuffer wal = stream.next();
+    if (relay.isUnneeded() && !stream.isBehind() && wal.hasRemaining()) {
+      Waits.pause(GATHERING);
+    }
+    while (true) {
+      int length = Math.min(wal.remaining(), unsent.remaining());
+      unsent.put(wal.slice(wal.position(), length));
+      wal.position(wal.position() + length);
+      if (!unsent.hasRemaining()) {
+        sent = sendFrame(cipher, sent);
+      } else if (sent.lsn().bytesSince(from.lsn()) < BATCH_BYTES
+          && (stream.isBehind() || stream.hasNext())) {
+        wal = stream.next();
+      } else {
+        return unsent.position() == 0 ? sent : sendFrame(cipher, sent);
       }
+    }
+  }
 
-      for (int at = wal.position(); at < wal.limit(); at += Frame.MOST_WAL_BYTES) {
-        Frame frame =
-            cipher.encrypt(sent, wal.slice(at, Math.min(Frame.MOST_WAL_BYTES, wal.limit() - at)));
-        store.append(frame);
-        sent = frame.end();
-      }
-    } while ((stream.isBehind() || stream.hasNext())
-        && sent.lsn().bytesSince(from.lsn()) < BATCH_BYTES);
-    return sent;
+  private WalPosition sendFrame(WalCipher cipher, WalPosition start) throws IOException {
+    Frame frame = cipher.encrypt(start, unsent.flip());
+    unsent.clear();
+    store.append(frame);
+    return frame.end();
   }
 
   private Flush beginFlush(long bytes) throws IOException {
