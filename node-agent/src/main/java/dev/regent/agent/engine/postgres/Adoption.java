@@ -237,7 +237,11 @@ public final class Adoption {
       NodeId node, boolean writable, String systemId, int timeline, Optional<String> problem) {}
 
   /** Queries the servers of the other data nodes. */
-  public List<Neighbour> neighbours() {
+  public List<Neighbour> neighbours() throws IOException {
+    // No daemon has run here yet, and the others' certificates cannot be verified without it.
+    if (settings.security().isPresent()) {
+      settings.security().get().writeRootCertificate();
+    }
     try (Sessions sessions = new Sessions(settings)) {
       return settings.peers().stream().map(peer -> ask(sessions, peer)).toList();
     }

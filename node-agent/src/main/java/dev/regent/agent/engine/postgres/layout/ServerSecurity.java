@@ -39,8 +39,8 @@ public record ServerSecurity(
    * fails, it returns the previous ones.
    */
   public String issueCertificate() throws IOException {
-    Path kept = Directories.create(state).resolve(CERTIFICATE);
-    AtomicFile.of(rootCertificate()).write(authorities.certificates(), Durability.DURABLE);
+    writeRootCertificate();
+    Path kept = state.resolve(CERTIFICATE);
     try {
       requireCurrentCertificate();
     } catch (IOException failed) {
@@ -90,6 +90,11 @@ public record ServerSecurity(
    */
   public Path rootCertificate() {
     return state.resolve("authority.crt");
+  }
+
+  public void writeRootCertificate() throws IOException {
+    Directories.create(state);
+    AtomicFile.of(rootCertificate()).write(authorities.certificates(), Durability.DURABLE);
   }
 
   /**
