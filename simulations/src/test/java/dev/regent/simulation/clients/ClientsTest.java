@@ -129,7 +129,7 @@ class ClientsTest {
   private List<Map<Way, Duration>> switchOverAndFailOver(LabHosts stage) {
     LocalCluster cluster = started(stage);
     ClientHost host = host(stage);
-    Monitoring monitoring = new Monitoring(stage, cluster.plan().nodes());
+    Monitoring monitoring = new Monitoring(stage, cluster.plan());
     awaitCalm(cluster, monitoring);
     awaitServer(stage, cluster, READERS, "standby");
     NodeId first = primary(cluster);

@@ -1,8 +1,9 @@
 package dev.regent.simulation.clients;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.cluster.HttpNodes;
 import dev.regent.simulation.harness.cluster.NodePlan;
 import dev.regent.simulation.harness.hosts.LabHosts;
 import dev.regent.simulation.harness.os.DrillFailed;
@@ -18,11 +19,8 @@ import java.util.TreeSet;
 /**
  * Checks a running cluster as check_patroni 2.2 and Prometheus would. It copies the requests and
  * criteria of check_patroni, and runs Prometheus's own parser.
- *
- * @param nodes all nodes of the cluster
  */
-record Monitoring(LabHosts stage, List<NodePlan> nodes) {
-  private static final ObjectMapper MAPPER = new ObjectMapper();
+record Monitoring(LabHosts stage, ClusterPlan plan) {
   private static final int PATIENCE_MILLIS = 5_000;
 
   private record Answer(int code, String body) {}
@@ -30,7 +28,7 @@ record Monitoring(LabHosts stage, List<NodePlan> nodes) {
   /** Returns the differences from a healthy cluster with this primary. */
   List<String> complaints(NodeId primary) {
     List<String> complaints = new ArrayList<>();
-    for (NodePlan node : nodes) {
+    for (NodePlan node : plan.nodes()) {
       List<String> found = new ArrayList<>();
       cluster(node, found);
       itself(node, node.id().equals(primary), found);
@@ -102,12 +100,11 @@ record Monitoring(LabHosts stage, List<NodePlan> nodes) {
     }
   }
 
-  private static JsonNode json(NodePlan node, String path) {
-    try {
-      return MAPPER.readTree(get(node, path).body());
-    } catch (IOException failed) {
-      throw new DrillFailed("%s%s is no JSON".formatted(node.http(), path), failed);
-    }
+  /** These paths need TLS and credentials, unlike the health checks. */
+  private JsonNode json(NodePlan node, String path) {
+    return new HttpNodes(plan)
+        .get(plan.api(node), path)
+        .orElseThrow(() -> new DrillFailed("no answer from " + plan.api(node) + path));
   }
 
   private static Answer get(NodePlan node, String path) {

@@ -192,7 +192,7 @@ public final class HttpNodes {
     return List.copyOf(lines);
   }
 
-  private Optional<JsonNode> get(URI node, String path) {
+  public Optional<JsonNode> get(URI node, String path) {
     try {
       HttpURLConnection connection = open(node.resolve(path), READ_MILLIS);
       if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {

@@ -61,9 +61,12 @@ record NodeKeys(ClusterPlan plan) {
 
   /** Returns sockets to the given node that authenticate as an administrator. */
   SSLSocketFactory way(URI node) throws IOException {
-    MemberKey key = MemberKey.read(operatorFile());
+    // A cluster that was secured by regent security enable knows only its nodes' keys.
+    NodePlan first = plan.dataNodes().getFirst();
+    NodeId caller = Files.exists(operatorFile()) ? OPERATOR : first.id();
+    MemberKey key = MemberKey.read(caller.equals(OPERATOR) ? operatorFile() : file(first));
     SortedMap<NodeId, KeyDigest> digests = digests();
-    digests.put(OPERATOR, key.digest());
+    digests.put(caller, key.digest());
     ClusterSecurity security = new ClusterSecurity(digests, new TreeMap<>());
     NodeId called =
         plan.nodes().stream()
@@ -71,6 +74,6 @@ record NodeKeys(ClusterPlan plan) {
             .map(NodePlan::id)
             .findFirst()
             .orElseThrow(() -> new IOException("no node of this cluster is at " + node));
-    return MemberTls.of(OPERATOR, key, () -> security, (_, _) -> {}).socketsTo(called);
+    return MemberTls.of(caller, key, () -> security, (_, _) -> {}).socketsTo(called);
   }
 }
