@@ -188,27 +188,34 @@ class BackupTest {
     Server old = backedUp.primary();
     Server standby =
         cluster.servers().stream().filter(it -> !it.equals(old)).findAny().orElseThrow();
-    backedUp.regent("settings", "set", "wal_keep_size=0").succeeded();
+    // The standby keeps unarchived WAL up to this limit.
+    backedUp
+        .regent("settings", "set", "wal_keep_size=0", "max_slot_wal_keep_size=48MB")
+        .succeeded();
     var before = Files.getPosixFilePermissions(backedUp.repository());
     Files.setPosixFilePermissions(
         backedUp.repository(), PosixFilePermissions.fromString("---------"));
     String only;
     try {
       only = backedUp.switchWal();
+      for (int segment = 0; segment < 4; segment++) {
+        backedUp.switchWal();
+      }
       awaitRemoval(only, standby);
       backedUp.regent("switchover").succeeded();
       backedUp.awaitRedundant();
       awaitStatus("archive_command fails");
     } finally {
       Files.setPosixFilePermissions(backedUp.repository(), before);
-      backedUp.regent("settings", "reset", "wal_keep_size").succeeded();
+      backedUp.regent("settings", "reset", "wal_keep_size", "max_slot_wal_keep_size").succeeded();
     }
 
     backedUp.switchWal();
     Await.until(LIMIT, "no backlog", () -> !backedUp.regent("status").out().contains("unarchived"));
     backedUp.awaitArchived();
+    Await.until(
+        LIMIT, "no gap", () -> !backedUp.regent("backup", "list").succeeded().contains("gap:"));
     assertThat(files(backedUp.repository())).anyMatch(file -> ("" + file).contains(only + "-"));
-    assertThat(backedUp.regent("backup", "list").succeeded()).doesNotContain("the WAL segment");
     assertThat(periods()).isEqualTo(1);
   }
 

@@ -83,7 +83,8 @@ class ContainersTest extends OrderedSteps {
 
   /** Runs {@code regent security enable} in temporary containers, as the manual says. */
   private void secure(Path directory, Topology topology) {
-    String script =
+    Podman.run(
+        directory,
         """
         cd '%s'
         enable() {
@@ -97,11 +98,12 @@ class ContainersTest extends OrderedSteps {
         }
         : >printed
         join b %s & join w %s & enable a %s >printed && wait
-        """;
-    Podman.run(
-        directory,
-        script.formatted(
-            directory, topology.namespace("b"), topology.namespace("w"), topology.namespace("a")));
+        """
+            .formatted(
+                directory,
+                topology.namespace("b"),
+                topology.namespace("w"),
+                topology.namespace("a")));
   }
 
   @Test

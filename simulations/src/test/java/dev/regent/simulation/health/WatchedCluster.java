@@ -21,7 +21,8 @@ abstract class WatchedCluster extends Deployment {
     cluster.nodes().forEach(hosts::enableDaemon);
     primary = awaitRedundant();
     // The tests give commands on the witness, whose own key may only read.
-    String token = hosts.run(A, "regent token create ann --role admin | grep -xE '[0-9a-f]{32}'");
+    String token =
+        hosts.run(A, "regent token create ann --role admin 2>&1 | grep -xE '[0-9a-f]{32}'");
     hosts.run(W, "umask 077; mkdir -p .config/regent; cat >.config/regent/token", token);
     hosts.run(
         A,
