@@ -216,6 +216,7 @@ class BackupTest {
     Await.until(
         LIMIT, "no gap", () -> !backedUp.regent("backup", "list").succeeded().contains("gap:"));
     assertThat(files(backedUp.repository())).anyMatch(file -> ("" + file).contains(only + "-"));
+    assertThat(backedUp.regent("backup", "list").succeeded()).doesNotContain("the WAL segment");
     assertThat(periods()).isEqualTo(1);
   }
 

@@ -238,7 +238,7 @@ public final class Adoption {
 
   /** Queries the servers of the other data nodes. */
   public List<Neighbour> neighbours() throws IOException {
-    // No daemon has run here yet, and the others' certificates cannot be verified without it.
+    // No daemon has written this file yet, and it is needed to verify the other servers.
     if (settings.security().isPresent()) {
       settings.security().get().writeRootCertificate();
     }

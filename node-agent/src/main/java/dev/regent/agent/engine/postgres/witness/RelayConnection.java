@@ -280,7 +280,7 @@ final class RelayConnection {
     relay.confirmed(new StoreMark(target.id(), flushed), flushed.lsn().isAtLeast(caughtUpAt));
   }
 
-  /** Each commit is a message of its own, and they share frames because those cost far more. */
+  /** Joins the WAL sender's messages, because encrypting and storing a frame has a fixed cost. */
   private WalPosition sendBatch(WalStream stream, WalCipher cipher, WalPosition from)
       throws JobFailed, IOException {
     WalPosition sent = from;
