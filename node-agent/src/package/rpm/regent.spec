@@ -39,7 +39,7 @@ sed -i '1{/^#!/d}' %{buildroot}/usr/share/bash-completion/completions/regent
 find %{buildroot} -name '*.so' -exec chmod 755 {} +
 
 %pre
-# @FUNCTIONS@
+# @UPGRADE_CHECK@
 [ "$1" = 1 ] || refuse_open_cluster
 
 %post
@@ -63,7 +63,7 @@ fi
 # @FUNCTIONS@
 if [ "$1" = 0 ]; then
   remove_releases
-  rm -rf /var/cache/regent
+  rm -rf /var/cache/regent /etc/sysctl.d/60-regent.conf
   reload_units
 fi
 
