@@ -41,11 +41,12 @@ public record HugePages(Path root) {
         || !isZero(limitFile().resolveSibling("nr_hugepages"))) {
       return false;
     }
+    long pages = wanted();
+    Files.writeString(limitFile(), Long.toString(pages));
     Files.writeString(
         root.resolve(FILE),
         "# Written by regent setup. Huge pages shorten PostgreSQL's shutdown in a switchover.\n"
-            + "vm.nr_overcommit_hugepages = %d\n".formatted(wanted()));
-    Files.writeString(limitFile(), Long.toString(wanted()));
+            + "vm.nr_overcommit_hugepages = %d\n".formatted(pages));
     return true;
   }
 

@@ -2,7 +2,6 @@ package dev.regent.agent.tool.setup;
 
 import dev.regent.agent.linux.process.Commands;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,10 +13,7 @@ import java.util.List;
  */
 public record MachineService(Path root) {
   /** Starts the node now and at each boot. Returns false if the machine has no systemd. */
-  public boolean start(PrintStream out) throws IOException {
-    if (hasSystemd() && new HugePages(root).allow()) {
-      out.println("PostgreSQL may now use huge pages; see /" + HugePages.FILE + ".");
-    }
+  public boolean start() throws IOException {
     return run(List.of("systemctl", "enable", "--now", "regent"));
   }
 

@@ -23,6 +23,7 @@ import dev.regent.config.definition.Definition.Node;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.DefinitionLoader;
 import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.NodeRole;
 import dev.regent.controller.http.view.StatusView;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
@@ -80,7 +81,9 @@ record FileSetup(Arguments arguments, Terminal terminal, SetupFiles files, Machi
     Definition wanted = loaded.databases().getFirst();
     boolean isNew = !Files.exists(files.node());
     NodeId self = isNew ? join(own, questions, wanted, loaded.seed().get()) : configured(wanted);
-    if (!service.start(terminal.out()) && isNew) {
+    boolean hasServer = wanted.node(self).flatMap(Node::server).isPresent();
+    FirstStart start = new FirstStart(service, files, terminal);
+    if (!start.startService(hasServer ? NodeRole.DATA : NodeRole.WITNESS) && isNew) {
       terminal
           .out()
           .printf(
@@ -92,7 +95,7 @@ record FileSetup(Arguments arguments, Terminal terminal, SetupFiles files, Machi
     }
     ListedNodes nodes = new ListedNodes(wanted, files.node().toAbsolutePath(), terminal);
     awaitPrimary(nodes, self);
-    if (wanted.node(self).flatMap(Node::server).isPresent()) {
+    if (hasServer) {
       Definition current = Export.read(nodes.request(), nodes.path()).definition();
       if (leader(wanted, current).equals(Optional.of(self))) {
         return lead(nodes, current, application);

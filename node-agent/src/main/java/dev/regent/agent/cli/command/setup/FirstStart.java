@@ -7,9 +7,11 @@ import dev.regent.agent.cli.command.settings.SettingsCommands;
 import dev.regent.agent.cli.command.settings.SuggestSettings;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.Option;
+import dev.regent.agent.tool.setup.HugePages;
 import dev.regent.agent.tool.setup.MachineService;
 import dev.regent.agent.tool.setup.SetupFiles;
 import dev.regent.agent.tool.sizing.Suggestion;
+import dev.regent.config.settings.NodeRole;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -29,7 +31,7 @@ record FirstStart(MachineService service, SetupFiles files, Terminal terminal) {
   int startFirst(
       Optional<FirstPooler> pooler, Arguments arguments, Optional<FirstApplication> application)
       throws IOException {
-    int code = start();
+    int code = start(NodeRole.DATA);
     if (code != ExitCodes.OK) {
       return code;
     }
@@ -65,8 +67,8 @@ record FirstStart(MachineService service, SetupFiles files, Terminal terminal) {
    * Starts the daemon and waits for the first primary. On a machine without systemd, it only prints
    * how to start the daemon.
    */
-  int start() throws IOException {
-    if (!service.start(terminal.out())) {
+  int start(NodeRole role) throws IOException {
+    if (!startService(role)) {
       terminal
           .out()
           .printf(
@@ -81,6 +83,14 @@ record FirstStart(MachineService service, SetupFiles files, Terminal terminal) {
         " Check the cluster with regent status, and admit clients with regent hba "
             + "edit.\nTo open the live page, run regent ui.",
         terminal);
+  }
+
+  /** Starts the daemon now and at each boot. Returns false if the machine has no systemd. */
+  boolean startService(NodeRole role) throws IOException {
+    if (role == NodeRole.DATA && service.hasSystemd() && new HugePages(service.root()).allow()) {
+      terminal.out().println("PostgreSQL may now use huge pages; see /" + HugePages.FILE + ".");
+    }
+    return service.start();
   }
 
   /**

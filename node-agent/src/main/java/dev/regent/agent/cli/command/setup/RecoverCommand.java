@@ -83,7 +83,7 @@ public final class RecoverCommand extends ParsedCommand {
         survivor.recover(terminal.person());
         terminal.out().printf("%s is now the only node of the cluster.%n", survivor.name());
       }
-      int code = reportStart(isService && service.start(terminal.out()), file, terminal);
+      int code = reportStart(isService && service.start(), file, terminal);
       advise(survivor, terminal);
       return code;
     } catch (Refused | JournalRefused refused) {

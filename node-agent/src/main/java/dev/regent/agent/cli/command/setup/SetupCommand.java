@@ -163,7 +163,8 @@ public final class SetupCommand extends ParsedCommand {
     MachineDefaults own = defaults(arguments);
     FirstStart start = new FirstStart(service, files, terminal);
     if (arguments.has(JOIN.name())) {
-      return join(own, files, arguments, terminal) ? start.start() : ExitCodes.OK;
+      Optional<NodeRole> role = join(own, files, arguments, terminal);
+      return role.isPresent() ? start.start(role.get()) : ExitCodes.OK;
     }
     Optional<FirstApplication> application = FirstApplication.of(arguments);
     if (application.isPresent() && !service.hasSystemd()) {
@@ -250,18 +251,18 @@ public final class SetupCommand extends ParsedCommand {
   }
 
   /**
-   * Joins a cluster. Returns true if this machine has become a node. Returns false if the join
-   * token was for an application machine, which runs only a local PgBouncer for its applications
-   * and is not a node (see {@link ApplicationMachines}).
+   * Joins a cluster. Returns the role of the node that this machine has become, or nothing if the
+   * join token was for an application machine, which runs only a local PgBouncer for its
+   * applications and is not a node (see {@link ApplicationMachines}).
    */
-  private boolean join(
+  private Optional<NodeRole> join(
       MachineDefaults own, SetupFiles files, Arguments arguments, Terminal terminal)
       throws SetupRefused, IOException, Prompt.Missing {
     String first = arguments.value(JOIN.name()).orElseThrow();
     String text = JoinTokenPrompt.read(first, answers, arguments, terminal);
     if (text.strip().startsWith(MachineKey.TOKEN_PREFIX)) {
       ApplicationMachines.join(text, root, terminal);
-      return false;
+      return Optional.empty();
     }
     JoinToken token = JoinTokenPrompt.parse(text, first);
     SetupQuestions questions = new SetupQuestions(answers, arguments, terminal);
@@ -269,7 +270,7 @@ public final class SetupCommand extends ParsedCommand {
         token.role() == NodeRole.DATA ? questions.displaced(root) : List.of();
     new JoiningMachine(own, files.displacing(others), terminal.out()::println)
         .join(first, token, questions.givenAddress());
-    return true;
+    return Optional.of(token.role());
   }
 
   private static void show(InetAddress address, List<JoinToken> tokens, Terminal terminal) {
