@@ -10,10 +10,11 @@ import dev.regent.agent.engine.postgres.wal.TimelineHistory;
 import dev.regent.agent.engine.postgres.wal.TimelineList;
 import dev.regent.agent.engine.sql.Sql;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Analyzes the tables of a new primary. The counters of changed and dead rows are not replicated,
@@ -119,17 +120,23 @@ public final class StatisticsRefresh implements PeriodicChecks.Check {
     try (SqlSession session = server.sessions().fresh()) {
       databases = session.rows(DATABASES);
     }
-    Optional<JobFailed> failure = Optional.empty();
+    List<String> failures = new ArrayList<>();
     for (List<String> row : databases) {
       Waits.pause(Duration.ofMillis(10));
       try (SqlSession session = server.sessions().in(server.sessions().own(), row.getFirst())) {
         analyze(session, since);
       } catch (JobFailed failed) {
-        failure = Optional.of(failed);
+        failures.add(row.getFirst() + ": " + failed.getMessage());
       }
     }
-    if (failure.isPresent()) {
-      throw failure.get();
+    if (!failures.isEmpty()) {
+      throw JobFailed.retry(
+          ProblemCode.SQL_FAILED,
+          "%d of %d databases were not analyzed; %s"
+              .formatted(
+                  failures.size(),
+                  databases.size(),
+                  String.join("; ", failures.subList(0, Math.min(5, failures.size())))));
     }
     isDone = true;
   }
