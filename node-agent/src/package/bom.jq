@@ -40,7 +40,7 @@ def jar: if .name == "simulator" then "simulator.jar" else "\(.name)-\(.version)
 | (.components | map(jar)) as $listed
 | (($listed - ($sums | keys)) + (($sums | keys) - $listed)) as $odd
 | if $odd == [] then . else error("Maven and the package disagree about \($odd | join(", ")).") end
-# The build packs some jars anew, so the checksums are those of the installed files.
+# The build repacks some jars, so the checksums are those of the installed files.
 | .components |= map(. + {hashes: [{alg: "SHA-256", content: $sums[jar]}]} + ([embedded] | if . == [] then {} else {components: .} end))
 # The pom of Bouncy Castle gives the MIT license a name of its own.
 | (.components[] | select(.group == "org.bouncycastle") | .licenses) = [{expression: "MIT"}]

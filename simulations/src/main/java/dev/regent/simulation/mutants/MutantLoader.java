@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.util.SortedMap;
 
 /**
- * Loads Regent's classes anew, with the mutated ones in place of their originals. Everything else
+ * Loads Regent's classes again, with the mutated ones in place of their originals. Everything else
  * comes from the parent.
  */
 final class MutantLoader extends ClassLoader {

@@ -52,7 +52,7 @@ class CascadingClusterTest {
       assertThat(follow(cluster, followed, follower)).as("a circle").isFalse();
       String receiver = receiver(cluster, follower);
       assertThat(Await.holds(STEADY, () -> !receiver(cluster, follower).equals(receiver)))
-          .as("the agent joins it anew")
+          .as("the agent joins it again")
           .isFalse();
 
       loseForAWhile(cluster, followed, follower, primary);

@@ -74,7 +74,7 @@ class UpgradeTest {
       }
       try (LocalCluster cluster = new LocalCluster(plan, text -> {})) {
         cluster.start(true, DaemonCommand.own(Optional.empty()));
-        // awaitReady would make the clients' table anew.
+        // awaitReady would recreate the clients' table.
         Await.until(LIMIT, "redundant", () -> isRedundant(cluster));
         NodeId next = other(cluster, primary(cluster));
         Await.until(LIMIT, "a switchover", () -> cluster.switchover(next).isAccepted());

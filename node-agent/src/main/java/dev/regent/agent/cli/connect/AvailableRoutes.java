@@ -109,8 +109,6 @@ public record AvailableRoutes(
 
   private static Endpoint endpoint(String text) {
     int colon = text.lastIndexOf(':');
-    return new Endpoint(
-        text.substring(0, colon).replaceAll("[\\[\\]]", ""),
-        Integer.parseInt(text.substring(colon + 1)));
+    return new Endpoint(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
   }
 }

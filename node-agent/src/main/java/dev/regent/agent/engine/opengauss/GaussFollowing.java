@@ -41,11 +41,14 @@ final class GaussFollowing {
     this.build = build;
   }
 
-  /** Returns once the server is streaming. With {@code anew}, it is always reinitialized first. */
-  void follow(Job.Follow job, boolean anew) throws JobFailed, IOException {
+  /**
+   * Returns once the server is streaming. With {@code reinitializes}, it is always reinitialized
+   * first.
+   */
+  void follow(Job.Follow job, boolean reinitializes) throws JobFailed, IOException {
     Job.Upstream upstream = job.upstream();
     requireKnown(upstream);
-    if (anew || server.directory().isAbsent()) {
+    if (reinitializes || server.directory().isAbsent()) {
       build.copy(upstream);
     }
     GaussStatus look = attach(upstream);
