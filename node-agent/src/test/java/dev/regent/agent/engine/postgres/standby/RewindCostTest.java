@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RewindCostTest {
   private static final String RECYCLED =
       "SELECT count(*) FROM pg_ls_waldir() WHERE name > pg_walfile_name(pg_current_wal_lsn())";
+  private static final String SEGMENTS = "SELECT count(*) FROM pg_ls_waldir() WHERE size > 1e6";
   private static final String CHECKPOINTED = "SELECT timeline_id FROM pg_control_checkpoint()";
 
   static List<Path> programs() {
@@ -53,12 +54,7 @@ class RewindCostTest {
       a.insert(2);
       assertThat(Integer.parseInt(a.query(RECYCLED))).isGreaterThan(2);
       a.must(new Job.Kill());
-      Lsn fork = promote(b, 3);
-      execute(
-          b,
-          "SELECT pg_replication_slot_advance(slot_name, '%s') FROM pg_replication_slots"
-                  .formatted(fork)
-              + " WHERE restart_lsn < '%s'".formatted(fork));
+      advanceSlots(b, promote(b, 3));
 
       b.must(new Job.Checkpoint(true));
 
@@ -71,6 +67,32 @@ class RewindCostTest {
       assertThat(RejoinTest.rows(a)).isEqualTo("1");
       assertThat(a.root.resolve("data.regent_kept")).doesNotExist();
       assertThat(savedSegments(a)).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void regentsOwnSpareWalIsRemovedBeforeTheRewindAndKeptAgainAfterIt() throws Exception {
+    try (TestCluster cluster = new TestCluster("a", "b")) {
+      TestNode a = cluster.get(0);
+      TestNode b = cluster.get(1);
+      a.becomeFirstPrimary();
+      a.insert(1);
+      b.follow(a, Remedy.NONE);
+      String usual = b.query("SHOW wal_keep_size");
+      switchSegments(a, 16);
+      dirtyBuffers(a, b);
+      b.cut();
+      a.insert(2);
+      a.must(new Job.Kill());
+      advanceSlots(b, promote(b, 3));
+
+      b.must(new Job.Checkpoint(true));
+
+      assertThat(Integer.parseInt(b.query(SEGMENTS))).as("128 MB and the newest").isBetween(8, 12);
+      assertThat(b.query("SHOW wal_keep_size")).isEqualTo(usual);
+      a.follow(b, Remedy.REWIND);
+      assertThat(RejoinTest.rows(a)).isEqualTo("1");
+      assertThat(a.root.resolve("data.regent_kept")).doesNotExist();
     }
   }
 
@@ -122,6 +144,14 @@ class RewindCostTest {
     node.sync(SyncRule.NONE);
     node.must(new Job.Open());
     return fork;
+  }
+
+  private static void advanceSlots(TestNode node, Lsn fork) throws SQLException {
+    execute(
+        node,
+        "SELECT pg_replication_slot_advance(slot_name, '%s') FROM pg_replication_slots"
+                .formatted(fork)
+            + " WHERE restart_lsn < '%s'".formatted(fork));
   }
 
   private static void switchSegments(TestNode node, int count) throws SQLException {
