@@ -54,6 +54,11 @@ public record DataProcesses(Layout layout) {
     return postmaster(lockFile -> hasStatus(lockFile, "ready"));
   }
 
+  /** Returns whether the postmaster has begun to shut down, and has not exited yet. */
+  public boolean isStopping() {
+    return postmaster(lockFile -> hasStatus(lockFile, "stopping")).isPresent();
+  }
+
   private static boolean hasStatus(String lockFile, String status) {
     return lockFile.lines().skip(STATUS_LINE).limit(1).map(String::strip).anyMatch(status::equals);
   }

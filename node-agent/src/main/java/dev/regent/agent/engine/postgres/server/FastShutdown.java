@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class FastShutdown {
   private static final Logger LOG = LoggerFactory.getLogger(FastShutdown.class);
   private static final Duration STEP = Duration.ofMillis(2);
-  private static final Duration SCAN_INTERVAL = Duration.ofMillis(100);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
   private static final Duration RESTART_LIMIT = Duration.ofMinutes(1);
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
@@ -34,9 +34,7 @@ public final class FastShutdown {
     server.sessions().dropWorking();
     Optional<DataProcesses.Identity> postmaster = server.processes().postmaster();
     server.processes().signalPostmaster(Libc.SIGINT);
-    // Each test of whether the shutdown is over scans all processes of the machine, which competes
-    // with the shutdown. Wait for the postmaster's exit between the tests, so that they are rare
-    // while it is alive.
+
     Optional<Thread> exit = postmaster.map(one -> ProcessExitWatch.start(one.pid(), () -> {}));
     try {
       return server
@@ -58,7 +56,7 @@ public final class FastShutdown {
 
   private static void awaitBriefly(Thread exit) {
     try {
-      var _ = exit.join(SCAN_INTERVAL);
+      var _ = exit.join(CHECK_INTERVAL);
     } catch (InterruptedException cancelled) {
       Thread.currentThread().interrupt();
     }
@@ -110,6 +108,7 @@ public final class FastShutdown {
           .waitingForClients()
           .forEach(pid -> server.processes().signal(pid, Libc.SIGTERM));
     }
-    return server.processes().left().isEmpty();
+    // A scan of all processes would compete with thousands of sessions that are exiting.
+    return !server.processes().isStopping() && server.processes().left().isEmpty();
   }
 }
