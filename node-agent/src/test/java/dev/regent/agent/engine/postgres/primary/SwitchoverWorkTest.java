@@ -8,6 +8,8 @@ import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.postgres.TestCluster;
 import dev.regent.agent.engine.postgres.TestNode;
 import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.server.FastShutdown;
+import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.linux.files.FileEntries;
 import dev.regent.agent.linux.process.Libc;
 import dev.regent.controller.task.WorkCounter;
@@ -16,10 +18,13 @@ import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Remedy;
+import java.sql.Connection;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.postgresql.PGConnection;
 
 /** Holds the jobs of a switchover to budgets. The counters belong to the whole process. */
 @Tag("process")
@@ -104,6 +109,30 @@ class SwitchoverWorkTest {
           .doesNotContain("replication timeout");
 
       b.await(view -> view.replayed().isAtLeast(end));
+    }
+  }
+
+  @Test
+  void noProcessesAreScannedWhileSessionsDelayTheShutdown() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode a = cluster.get(0);
+      a.becomeFirstPrimary();
+      a.restartEngine();
+      ServerContext server = a.engine.server();
+      try (Connection session = a.admin()) {
+        long backend = session.unwrap(PGConnection.class).getBackendPID();
+        server.processes().signal(backend, Libc.SIGSTOP);
+        server.processes().signalPostmaster(Libc.SIGINT);
+        TestNode.await(server.processes()::isStopping, "the shutdown has begun");
+        long scans = WorkCounter.PROCESS_SCANS.total();
+
+        assertThat(FastShutdown.stop(server, Duration.ofMillis(500))).isFalse();
+        a.observe();
+
+        assertThat(WorkCounter.PROCESS_SCANS.total()).as("scans").isEqualTo(scans);
+        server.processes().signal(backend, Libc.SIGCONT);
+        assertThat(FastShutdown.stop(server, TestNode.LIMIT)).isTrue();
+      }
     }
   }
 
