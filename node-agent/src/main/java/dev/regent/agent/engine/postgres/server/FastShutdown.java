@@ -34,7 +34,6 @@ public final class FastShutdown {
     server.sessions().dropWorking();
     Optional<DataProcesses.Identity> postmaster = server.processes().postmaster();
     server.processes().signalPostmaster(Libc.SIGINT);
-
     Optional<Thread> exit = postmaster.map(one -> ProcessExitWatch.start(one.pid(), () -> {}));
     try {
       return server

@@ -10,6 +10,7 @@ import dev.regent.agent.engine.postgres.TestNode;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.server.FastShutdown;
 import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
 import dev.regent.agent.linux.files.FileEntries;
 import dev.regent.agent.linux.process.Libc;
 import dev.regent.controller.task.WorkCounter;
@@ -18,13 +19,11 @@ import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Remedy;
-import java.sql.Connection;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.postgresql.PGConnection;
 
 /** Holds the jobs of a switchover to budgets. The counters belong to the whole process. */
 @Tag("process")
@@ -119,8 +118,8 @@ class SwitchoverWorkTest {
       a.becomeFirstPrimary();
       a.restartEngine();
       ServerContext server = a.engine.server();
-      try (Connection session = a.admin()) {
-        long backend = session.unwrap(PGConnection.class).getBackendPID();
+      try (SqlSession session = server.sessions().fresh()) {
+        long backend = Long.parseLong(session.value("SELECT pg_backend_pid()"));
         server.processes().signal(backend, Libc.SIGSTOP);
         server.processes().signalPostmaster(Libc.SIGINT);
         TestNode.await(server.processes()::isStopping, "the shutdown has begun");
