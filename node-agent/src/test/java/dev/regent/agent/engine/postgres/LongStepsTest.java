@@ -56,14 +56,16 @@ class LongStepsTest {
       var start =
           CompletableFuture.runAsync(() -> a.must(new Job.Start()), Thread.ofPlatform()::start);
       long startup = startupOf(new DataProcesses(layout));
-      Lsn open = freezeWithWal(startup);
+      Lsn open = freezeWithWal(startup, end);
+      long left = end.roundDown(SEGMENT).bytesSince(open) + SEGMENT;
       try {
-        TestNode.await(() -> measured(a).isPresent(), "a recovery");
-        Step step = measured(a).orElseThrow();
+        // The latest measurement may be older than the freeze.
+        TestNode.await(
+            () -> a.observe().step().filter(step -> step.total() - step.done() == left).isPresent(),
+            "a recovery with %d bytes left".formatted(left));
+        Step step = a.observe().step().orElseThrow();
         assertThat(step.is(Step.Kind.RECOVERY)).isTrue();
         assertThat(step.replayed()).isEmpty();
-        assertThat(step.total() - step.done())
-            .isEqualTo(end.roundDown(SEGMENT).bytesSince(open) + SEGMENT);
       } finally {
         Libc.kill(startup, Libc.SIGCONT);
       }
@@ -101,29 +103,33 @@ class LongStepsTest {
     }
   }
 
-  private static Optional<Step> measured(TestNode node) {
-    return node.observe().step().filter(step -> step.total() > 0);
-  }
-
   private static long startupOf(DataProcesses processes) {
     TestNode.await(() -> !processes.recovering().isEmpty(), "the startup process");
     return processes.recovering().getFirst();
   }
 
-  /** Returns the start of the segment that the frozen process has open. */
-  private static Lsn freezeWithWal(long pid) {
+  /**
+   * Returns the start of the written segment that the frozen process has open. It also opens the
+   * recycled ones, when it syncs the data directory before the replay.
+   */
+  private static Lsn freezeWithWal(long pid, Lsn end) {
     TestNode.await(
         () -> {
           Libc.kill(pid, Libc.SIGSTOP);
           TestNode.await(() -> ProcessStat.read(pid).orElseThrow().state() == 'T', "the stop");
-          if (Processes.openFile(pid, WalFiles::isSegment).isPresent()) {
+          if (openSegment(pid).filter(start -> !start.isAtLeast(end)).isPresent()) {
             return true;
           }
           Libc.kill(pid, Libc.SIGCONT);
           return false;
         },
         "an open segment");
-    return WalFiles.startOf(Processes.openFile(pid, WalFiles::isSegment).orElseThrow(), SEGMENT);
+    return openSegment(pid).orElseThrow();
+  }
+
+  private static Optional<Lsn> openSegment(long pid) {
+    return Processes.openFile(pid, WalFiles::isSegment)
+        .map(name -> WalFiles.startOf(name, SEGMENT));
   }
 
   private static void run(TestNode node, String... statements) throws SQLException {
