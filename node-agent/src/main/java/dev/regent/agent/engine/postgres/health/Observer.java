@@ -170,8 +170,7 @@ public final class Observer {
    */
   private Optional<Long> recovery(PostgresView view) {
     return switch (view.status()) {
-      case STARTING, UNRESPONSIVE ->
-          server.processes().isStopping() ? Optional.empty() : server.processes().recoveryWork();
+      case STARTING, UNRESPONSIVE -> server.processes().recoveryWork();
       case STANDBY ->
           view.unreplayed() > 0
               ? server.processes().recoveryWork().map(work -> view.replayed().value() + work)

@@ -195,7 +195,7 @@ public record DataProcesses(Layout layout) {
    * shell that the startup process has started for the command is spared.
    */
   public void killRestoring() {
-    List<Long> startup = startupProcesses().toList();
+    List<Long> startup = startupAmong(left()).toList();
     startup.stream()
         .flatMap(pid -> WorkWatch.withDescendants(pid).stream().skip(1))
         .flatMap(pid -> ProcessStat.read(pid).stream())
@@ -204,8 +204,9 @@ public record DataProcesses(Layout layout) {
         .forEach(process -> signal(process.pid(), Libc.SIGKILL));
   }
 
+  /** A shutdown ends the recovery, and a scan would compete with the sessions that are exiting. */
   private Stream<Long> startupProcesses() {
-    return startupAmong(left());
+    return isStopping() ? Stream.empty() : startupAmong(left());
   }
 
   public static Stream<Long> startupAmong(List<Long> processes) {

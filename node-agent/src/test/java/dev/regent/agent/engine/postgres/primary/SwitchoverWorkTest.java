@@ -127,6 +127,7 @@ class SwitchoverWorkTest {
 
         assertThat(FastShutdown.stop(server, Duration.ofMillis(500))).isFalse();
         a.observe();
+        assertThat(server.processes().recovering()).isEmpty();
 
         assertThat(WorkCounter.PROCESS_SCANS.total()).as("scans").isEqualTo(scans);
         server.processes().signal(backend, Libc.SIGCONT);
