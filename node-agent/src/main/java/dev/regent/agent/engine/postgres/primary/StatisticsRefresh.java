@@ -8,6 +8,7 @@ import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.postgres.sql.SqlSession;
 import dev.regent.agent.engine.postgres.wal.TimelineHistory;
 import dev.regent.agent.engine.postgres.wal.TimelineList;
+import dev.regent.agent.engine.sql.Quote;
 import dev.regent.agent.engine.sql.Sql;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.report.ProblemCode;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Analyzes the tables of a new primary. The counters of changed and dead rows are not replicated,
@@ -29,6 +31,7 @@ public final class StatisticsRefresh implements PeriodicChecks.Check {
   private static final Duration TABLE_LIMIT = Duration.ofHours(1);
   private static final Duration LIST_LIMIT = Duration.ofMinutes(1);
   private static final int PASSES_MAX = 5;
+  private static final int FAILURES_SHOWN = 5;
 
   private static final String DATABASES =
       "SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate"
@@ -126,7 +129,7 @@ public final class StatisticsRefresh implements PeriodicChecks.Check {
       try (SqlSession session = server.sessions().in(server.sessions().own(), row.getFirst())) {
         analyze(session, since);
       } catch (JobFailed failed) {
-        failures.add(row.getFirst() + ": " + failed.getMessage());
+        failures.add(Quote.forMessage(row.getFirst()) + ": " + failed.getMessage());
       }
     }
     if (!failures.isEmpty()) {
@@ -136,7 +139,7 @@ public final class StatisticsRefresh implements PeriodicChecks.Check {
               .formatted(
                   failures.size(),
                   databases.size(),
-                  String.join("; ", failures.subList(0, Math.min(5, failures.size())))));
+                  failures.stream().limit(FAILURES_SHOWN).collect(Collectors.joining("; "))));
     }
     isDone = true;
   }
