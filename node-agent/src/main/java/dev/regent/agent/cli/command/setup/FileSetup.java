@@ -69,6 +69,10 @@ record FileSetup(Arguments arguments, Terminal terminal, SetupFiles files, Machi
     return files.state().resolve("setup-unfinished");
   }
 
+  private FirstStart firstStart() {
+    return new FirstStart(service, files, terminal);
+  }
+
   private Path file() {
     return terminal.directory().resolve(arguments.value(FILE.name()).orElseThrow());
   }
@@ -82,8 +86,7 @@ record FileSetup(Arguments arguments, Terminal terminal, SetupFiles files, Machi
     boolean isNew = !Files.exists(files.node());
     NodeId self = isNew ? join(own, questions, wanted, loaded.seed().get()) : configured(wanted);
     boolean hasServer = wanted.node(self).flatMap(Node::server).isPresent();
-    FirstStart start = new FirstStart(service, files, terminal);
-    if (!start.startService(hasServer ? NodeRole.DATA : NodeRole.WITNESS) && isNew) {
+    if (!firstStart().startService(hasServer ? NodeRole.DATA : NodeRole.WITNESS) && isNew) {
       terminal
           .out()
           .printf(
@@ -232,7 +235,7 @@ record FileSetup(Arguments arguments, Terminal terminal, SetupFiles files, Machi
       return ExitCodes.FAILED;
     }
     if (isUnused && wanted.settings().isEmpty() && current.settings().orElseThrow().isEmpty()) {
-      new FirstStart(service, files, terminal).applySuggestions();
+      firstStart().applySuggestions();
     }
     int code = FileCommand.apply(Confirmation.ofProcess()).run(applyWords(isUnused), terminal);
     if (code == ExitCodes.OK && wanted.backups().ifOn().isPresent() && isUnused) {
