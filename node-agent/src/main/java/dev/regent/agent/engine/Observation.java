@@ -109,6 +109,24 @@ public record Observation(
         history);
   }
 
+  /** Returns this observation without what only held for a standby. The warnings still hold. */
+  public Observation promoted(PostgresView primary) {
+    return new Observation(
+        primary,
+        Optional.empty(),
+        directoryIntact,
+        false,
+        false,
+        warnings,
+        Optional.empty(),
+        false,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        archivedTimeline,
+        Optional.empty());
+  }
+
   public Observation opened() {
     return new Observation(
         postgres,

@@ -222,9 +222,7 @@ final class Outcomes {
             true,
             List.of(),
             Optional.empty());
-    Observation after =
-        new Observation(primary, Optional.empty(), before.directoryIntact(), false)
-            .withHistory(promoted.history());
+    Observation after = before.promoted(primary).withHistory(promoted.history());
     turn.become(turn.work().settled());
     turn.become(
         turn.facts()

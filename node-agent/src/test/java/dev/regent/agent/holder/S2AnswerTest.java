@@ -18,6 +18,7 @@ import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.Promotion;
 import java.time.Duration;
 import java.util.List;
@@ -163,6 +164,35 @@ class S2AnswerTest {
         .contains(new NodeReport.Promoted(Node.T1, Node.TL2, new Lsn(600)));
     assertThat(report.open()).isFalse();
     assertThat(node.state.work().promoting()).isFalse();
+  }
+
+  @Test
+  @DisplayName("R4: the report of a promotion keeps the node's warnings")
+  void thePromotionHidesNoWarning() {
+    var warning = new NodeReport.Warning(WarningCode.PENDING_RESTART.text(), "max_connections");
+    Observation standby =
+        new Observation(
+            Node.view(PostgresStatus.STANDBY),
+            Optional.empty(),
+            true,
+            false,
+            false,
+            List.of(warning),
+            Optional.empty(),
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(Node.TL2),
+            Optional.empty());
+    Node node = new Node().looks(standby).told(11, Node.lead(Node.T1)).leased();
+
+    node.ends(new JobResult.Promoted(Node.T1, Node.TL2, new Lsn(600)));
+
+    NodeReport report = node.of(AgentEffect.Broadcast.class).getFirst().report();
+    assertThat(report.postgres().status()).isEqualTo(PostgresStatus.PRIMARY);
+    assertThat(report.warnings()).contains(List.of(warning));
+    assertThat(report.archivedTimeline()).contains(Node.TL2);
   }
 
   @Test
