@@ -186,11 +186,12 @@ final class Relay implements AutoCloseable {
     }
     Optional<Stall> earlier = stall;
     stall = Optional.empty();
-    try (StoreClient store = connect()) {
+    try (StoreClient store = connect();
+        SqlSession session = WalStream.logIn(server.sessions(), order.plan().node())) {
       meter.connected(server.waits().now());
       connection = Optional.of(store);
       if (!isClosed) {
-        new RelayConnection(server, this, store).run(link.keys(), earlier);
+        new RelayConnection(server, this, store, session).run(link.keys(), earlier);
       }
       return Duration.ZERO;
     } catch (JobFailed | IOException failed) {

@@ -60,6 +60,7 @@ final class RelayConnection {
   private final Lsn caughtUpAt;
   private final RolePasswords passwords;
   private final ByteBuffer unsent = ByteBuffer.allocate(Frame.MOST_WAL_BYTES);
+  private Optional<SqlSession> unused;
   private boolean hasFormerKey;
 
   private record Flush(long bytes, long startNanos) {}
@@ -72,25 +73,24 @@ final class RelayConnection {
     }
   }
 
-  RelayConnection(ServerContext server, Relay relay, StoreClient store)
+  /** Takes a session of {@link WalStream#logIn}, which also serves the first stream. */
+  RelayConnection(ServerContext server, Relay relay, StoreClient store, SqlSession session)
       throws JobFailed, IOException {
     this.server = server;
     this.relay = relay;
     this.store = store;
+    this.unused = Optional.of(session);
     this.passwords = server.settings().secrets();
-    try (SqlSession session = server.sessions().fresh()) {
-      List<String> row =
-          session.row(
-              "SELECT pg_walfile_name(pg_current_wal_lsn()), pg_current_wal_flush_lsn(),"
-                  + " least(pg_current_wal_flush_lsn(), (SELECT restart_lsn FROM "
-                  + "pg_replication_slots"
-                  + " WHERE slot_name = ANY (?) ORDER BY 1 LIMIT 1))",
-              Sql.array(relay.order().keptFor().stream().map(PostgresSettings::slotOf).toList()));
-      this.history = HistoryFile.read(server.layout(), WalFiles.timelineOf(row.get(0)));
-      this.caughtUpAt = Lsn.parse(row.get(1));
-      this.oldestNeeded = Lsn.parse(row.get(2));
-      this.segmentBytes = FlushPosition.segmentBytes(session);
-    }
+    List<String> row =
+        session.row(
+            "SELECT pg_walfile_name(pg_current_wal_lsn()), pg_current_wal_flush_lsn(),"
+                + " least(pg_current_wal_flush_lsn(), (SELECT restart_lsn FROM pg_replication_slots"
+                + " WHERE slot_name = ANY (?) ORDER BY 1 LIMIT 1))",
+            Sql.array(relay.order().keptFor().stream().map(PostgresSettings::slotOf).toList()));
+    this.history = HistoryFile.read(server.layout(), WalFiles.timelineOf(row.get(0)));
+    this.caughtUpAt = Lsn.parse(row.get(1));
+    this.oldestNeeded = Lsn.parse(row.get(2));
+    this.segmentBytes = FlushPosition.segmentBytes(session);
     this.lineage = history.lineage();
     if (!history.timeline().equals(relay.promotion().timeline())) {
       throw new IOException(
@@ -129,20 +129,28 @@ final class RelayConnection {
   private void send(Target target) throws JobFailed, IOException {
     WalPosition next = target.from();
     while (!needsNewStore(next)) {
-      if (mayRest()) {
+      if (mayRest(next)) {
         next = rest(target, next);
         continue;
       }
       Lineage.Stretch stretch = lineage.stretchFrom(next.lsn(), segmentBytes);
-      try (WalStream stream =
-          WalStream.open(server.sessions(), relay.order().plan().node(), stretch)) {
-        next = lineage.at(sendStretch(stream, target, next));
+      try (SqlSession session = session()) {
+        next = lineage.at(sendStretch(new WalStream(session, stretch), target, next));
       }
     }
   }
 
-  private boolean mayRest() {
-    return segmentBytes <= RelayRest.BACKLOG_BYTES && relay.rest().isDue();
+  /** A session streams only once. */
+  private SqlSession session() throws JobFailed {
+    Optional<SqlSession> ready = unused;
+    unused = Optional.empty();
+    return ready.isPresent()
+        ? ready.get()
+        : WalStream.logIn(server.sessions(), relay.order().plan().node());
+  }
+
+  private boolean mayRest(WalPosition stored) {
+    return segmentBytes <= RelayRest.BACKLOG_BYTES && relay.rest().isDueAt(stored.lsn());
   }
 
   /**
@@ -303,7 +311,7 @@ final class RelayConnection {
   }
 
   private boolean continuesAt(WalStream stream, WalPosition position) {
-    return stream.continuesAt(position.lsn()) && !needsNewStore(position) && !mayRest();
+    return stream.continuesAt(position.lsn()) && !needsNewStore(position) && !mayRest(position);
   }
 
   private void confirm(WalStream stream, Target target, WalPosition flushed) throws JobFailed {

@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Decides when the {@link Relay} rests (N13). While the synchronous standbys keep up with much WAL,
- * the witness would delete that WAL at once, so sending it would only take CPU time from clients.
+ * Decides when the {@link Relay} rests (N13). While the synchronous standbys keep up with a busy
+ * primary, a stream to the witness would only take CPU time from clients.
  */
 final class RelayRest {
   /** The most WAL that the relay may have to send when it wakes, besides that of one segment. */
@@ -23,6 +23,7 @@ final class RelayRest {
 
   private final Waits waits;
   private WalRate rate;
+  private Lsn written = Lsn.ZERO;
   private boolean isAllowed;
   private boolean isHeldAwake;
   private Optional<Lsn> position = Optional.empty();
@@ -34,6 +35,7 @@ final class RelayRest {
   }
 
   synchronized void written(Lsn flushed, MonotonicTime now) {
+    written = flushed;
     rate = rate.seen(flushed, now);
   }
 
@@ -41,7 +43,7 @@ final class RelayRest {
   synchronized void update(boolean isUnneeded, StandbyWatch standbys) {
     isAllowed =
         isUnneeded
-            && rate.isHigh()
+            && rate.isBusy()
             && standbys.state() == RelayReport.Standbys.STEADY
             && standbys.confirmed().bytesSince(standbys.needed()) <= BACKLOG_BYTES;
     notifyAll();
@@ -56,12 +58,16 @@ final class RelayRest {
     return isAllowed && !isHeldAwake;
   }
 
+  synchronized boolean isDueAt(Lsn end) {
+    return isDue() && !rate.needsBurst(end, written);
+  }
+
   /** Notes that the store has just answered, and waits until it is time to ask it again. */
   synchronized void restAt(Lsn end) throws InterruptedIOException {
     position = Optional.of(end);
     answeredAt = waits.now();
     try {
-      while (isDue() && !waits.passed(answeredAt, STEP)) {
+      while (isDueAt(end) && !waits.passed(answeredAt, STEP)) {
         wait(STEP.toMillis());
       }
     } catch (InterruptedException stopped) {

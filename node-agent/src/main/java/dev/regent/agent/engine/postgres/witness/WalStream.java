@@ -27,7 +27,7 @@ import org.postgresql.copy.CopyDual;
  * <p>The JDBC driver's own replication stream is not used, because it cannot choose a timeline, and
  * may confirm WAL by itself.
  */
-final class WalStream implements AutoCloseable {
+final class WalStream {
   /**
    * The session's wal_sender_timeout. An idle WAL sender sends a keepalive after half of this time,
    * so {@link #next} returns regularly and the relay can check the witness even when no WAL is
@@ -42,7 +42,6 @@ final class WalStream implements AutoCloseable {
   /** A multiple of the size of the WAL sender's reads, and a divisor of every segment size. */
   private static final long ALIGNMENT_BYTES = 1L << 20;
 
-  private final SqlSession session;
   private final CopyDual copy;
   private final Lineage.Stretch stretch;
   private Lsn received;
@@ -50,8 +49,8 @@ final class WalStream implements AutoCloseable {
   private boolean isBehind;
   private Optional<byte[]> peeked = Optional.empty();
 
-  private WalStream(SqlSession session, Lineage.Stretch stretch) throws JobFailed {
-    this.session = session;
+  /** Starts to stream in a session of {@link #logIn}. The stream ends with that session. */
+  WalStream(SqlSession session, Lineage.Stretch stretch) throws JobFailed {
     this.stretch = stretch;
     // A stretch with a known end is read from an aligned position. The WAL sender may be unable to
     // open the segment that follows the stretch. An unaligned read would span both segments, and
@@ -61,7 +60,7 @@ final class WalStream implements AutoCloseable {
     this.copy = session.startReplication(new WalPosition(stretch.source(), received));
   }
 
-  static WalStream open(Sessions sessions, NodeId name, Lineage.Stretch stretch) throws JobFailed {
+  static SqlSession logIn(Sessions sessions, NodeId name) throws JobFailed {
     SqlSession session = sessions.remote(sessions.own());
     try {
       if (session.database().equals(MaintenanceDatabase.LAST_RESORT)) {
@@ -71,7 +70,7 @@ final class WalStream implements AutoCloseable {
                 + " session in template1 would block CREATE DATABASE");
       }
       session.run("SET application_name = ?; SET wal_sender_timeout = ?", name, TIMEOUT.toMillis());
-      return new WalStream(session.answerWithin(TIMEOUT.multipliedBy(2)), stretch);
+      return session.answerWithin(TIMEOUT.multipliedBy(2));
     } catch (JobFailed failed) {
       session.close();
       throw failed;
@@ -164,10 +163,5 @@ final class WalStream implements AutoCloseable {
   /** Returns the time as the replication protocol counts it, in microseconds since 2000. */
   private static long timestamp() {
     return (System.currentTimeMillis() - EPOCH_MILLIS) * 1_000;
-  }
-
-  @Override
-  public void close() {
-    session.close();
   }
 }

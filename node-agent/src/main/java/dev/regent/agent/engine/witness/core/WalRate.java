@@ -5,29 +5,45 @@ import dev.regent.protocol.MonotonicTime;
 import java.time.Duration;
 
 /**
- * Tells whether the primary writes so much WAL that the relay should rest (N13). The two thresholds
- * differ, so that a rate near one of them does not make the relay start and stop all the time.
+ * How fast the primary writes WAL, which decides whether and how long the relay rests (N13).
  *
  * @param position the primary's flush position at the time {@code at}
  */
-public record WalRate(Lsn position, MonotonicTime at, boolean isHigh) {
+public record WalRate(Lsn position, MonotonicTime at, long bytesPerSecond) {
   private static final Duration WINDOW = Duration.ofSeconds(2);
-  private static final long HIGH_BYTES_PER_MS = 2 << 10;
-  private static final long LOW_BYTES_PER_MS = 1 << 9;
+
+  /** From this rate on, a WAL sender that wakes at each commit slows the clients down. */
+  private static final long BUSY = 128 << 10;
+
+  /** From this rate on, encrypting and storing the WAL does so too. */
+  private static final long HIGH = 2 << 20;
+
+  private static final long BURST_BYTES = 2 << 20;
 
   public static WalRate unknown(MonotonicTime now) {
-    return new WalRate(Lsn.ZERO, now, false);
+    return new WalRate(Lsn.ZERO, now, 0);
   }
 
   /** Returns the state after a new reading of the primary's flush position. */
   public WalRate seen(Lsn written, MonotonicTime now) {
     if (position.equals(Lsn.ZERO)) {
-      return new WalRate(written, now, false);
+      return new WalRate(written, now, 0);
     }
     if (now.since(at).compareTo(WINDOW) < 0) {
       return this;
     }
-    long rate = written.bytesSince(position) / now.since(at).toMillis();
-    return new WalRate(written, now, rate >= (isHigh ? LOW_BYTES_PER_MS : HIGH_BYTES_PER_MS));
+    return new WalRate(
+        written, now, written.bytesSince(position) * 1000 / now.since(at).toMillis());
+  }
+
+  public boolean isBusy() {
+    return bytesPerSecond >= BUSY;
+  }
+
+  /**
+   * Returns whether a resting relay should send the WAL that has gathered behind the store's end.
+   */
+  public boolean needsBurst(Lsn stored, Lsn written) {
+    return bytesPerSecond < HIGH && !stored.isAtLeast(written.roundDown(BURST_BYTES));
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.postgres.TestNode;
+import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.witness.RelayReport;
 import dev.regent.protocol.witness.StoreId;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +37,32 @@ class N13RestingRelayTest {
 
       assertThat(pair.fetch()).isEqualTo(new JobResult.Done());
       assertThat(pair.b.query("SELECT sum(id) FROM rows")).isEqualTo("3");
+    }
+  }
+
+  @Test
+  void aModerateLoadReachesTheStoreInBursts() throws Exception {
+    try (WitnessFixture pair = new WitnessFixture()) {
+      pair.a.sync(new SyncRule(1, List.of(pair.b.id)));
+      TestNode.await(() -> restAfterWriting(pair).isPresent(), "the relay rests");
+      Lsn first = pair.marked();
+
+      TestNode.await(
+          () -> restAfterWriting(pair).filter(end -> end.bytesSince(first) > 1 << 20).isPresent(),
+          "the relay rests again, further on");
+
+      assertThat(pair.files()).as("the store, which has skipped nothing").isNotEmpty();
+    }
+  }
+
+  /** Writes at most 1 MB a second. */
+  private static Optional<Lsn> restAfterWriting(WitnessFixture pair) {
+    try {
+      pair.run(
+          "SELECT pg_sleep(0.25), pg_logical_emit_message(true, 'test', repeat('x', 1 << 18))");
+      return pair.a.engine.witness().report().flatMap(RelayReport::restingAt);
+    } catch (SQLException failed) {
+      throw new IllegalStateException(failed);
     }
   }
 

@@ -8,19 +8,26 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class WalRateTest {
-  @Test
-  void aRateBetweenTheThresholdsChangesNothing() {
-    WalRate rate = WalRate.unknown(second(0)).seen(megabytes(100), second(0));
-    assertThat(rate.isHigh()).as("the first reading is no rate").isFalse();
+  private static final WalRate FIRST = WalRate.unknown(second(0)).seen(megabytes(100), second(0));
 
-    rate = rate.seen(megabytes(102), second(2));
-    assertThat(rate.isHigh()).isFalse();
-    rate = rate.seen(megabytes(110), second(4));
-    assertThat(rate.isHigh()).isTrue();
-    rate = rate.seen(megabytes(112), second(6));
-    assertThat(rate.isHigh()).isTrue();
-    assertThat(rate.seen(megabytes(112), second(7)).isHigh()).isTrue();
-    assertThat(rate.seen(megabytes(112), second(8)).isHigh()).isFalse();
+  @Test
+  void aRateHoldsUntilItsWindowHasPassed() {
+    assertThat(FIRST.isBusy()).as("the first reading is no rate").isFalse();
+
+    WalRate rate = FIRST.seen(megabytes(101), second(2));
+    assertThat(rate.isBusy()).isTrue();
+    assertThat(rate.seen(megabytes(101), second(3)).isBusy()).isTrue();
+    assertThat(rate.seen(megabytes(101), second(4)).isBusy()).isFalse();
+  }
+
+  @Test
+  void onlyAModerateRateIsSentInBursts() {
+    WalRate moderate = FIRST.seen(megabytes(101), second(2));
+    WalRate high = FIRST.seen(megabytes(110), second(2));
+
+    assertThat(moderate.needsBurst(megabytes(100), megabytes(101))).isFalse();
+    assertThat(moderate.needsBurst(megabytes(100), megabytes(102))).isTrue();
+    assertThat(high.needsBurst(megabytes(100), megabytes(110))).isFalse();
   }
 
   private static Lsn megabytes(long count) {
