@@ -105,6 +105,11 @@ public record ClusterSettings(
     return nodes.stream().filter(node -> !isExcluded(node.id())).toList();
   }
 
+  /** Returns whether the node is a voter of any database. */
+  public boolean isVoter(NodeId id) {
+    return databases.stream().anyMatch(database -> database.isVoter(id));
+  }
+
   public boolean isDataNode(NodeId id) {
     return node(id).filter(node -> node.role() == NodeRole.DATA).isPresent();
   }

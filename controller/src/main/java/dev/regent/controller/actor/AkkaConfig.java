@@ -97,9 +97,10 @@ final class AkkaConfig {
         .resolve();
   }
 
-  /** Returns the size of a majority of the configured nodes. */
+  /** Returns the size of a majority of the nodes that join Akka Cluster. */
   static int quorum(ClusterSettings cluster) {
-    return cluster.nodes().size() / 2 + 1;
+    return (int) cluster.nodes().stream().filter(node -> cluster.isVoter(node.id())).count() / 2
+        + 1;
   }
 
   /**

@@ -35,7 +35,7 @@ record Peers(
   List<Address> others() {
     ClusterSettings cluster = latest.get();
     return cluster.admittedNodes().stream()
-        .filter(node -> !node.id().equals(self))
+        .filter(node -> cluster.isVoter(node.id()) && !node.id().equals(self))
         .map(node -> address(AkkaConfig.membershipEndpoint(cluster, node)))
         .toList();
   }

@@ -27,9 +27,7 @@ public final class DeferredStart {
     EssentialThreads.platform(
             "deferred-start",
             () -> {
-              // Only voters join Akka Cluster, because any other member would change the majority
-              // that
-              // Akka counts.
+              // Only voters join Akka Cluster, because its resolver counts on their majority.
               if (voting.isPresent()) {
                 system
                     .view(voting.get().name())
