@@ -2,10 +2,13 @@ package dev.regent.agent.linux.process;
 
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
@@ -17,6 +20,8 @@ public final class Priority {
   /** This gives a thread three times the CPU share of an ordinary one. */
   private static final int NICENESS = -5;
 
+  private static final Duration GAP = Duration.ofMillis(100);
+  private static final int ATTEMPTS = 10;
   private static final Path SELF = Path.of("/proc/self");
   private static volatile boolean isRaised;
 
@@ -42,10 +47,27 @@ public final class Priority {
     long pid = ProcessHandle.current().pid();
     Path group = SELF.resolve("autogroup");
     if (Libc.sessionOf(pid) == pid && Files.isWritable(group)) {
-      // The kernel allows ten such writes a second and refuses more with EAGAIN. A stream reports
-      // that error, whereas a FileChannel would hide it.
+      // A stream reports a refused write, whereas a FileChannel would hide it.
       try (var file = new FileOutputStream(group.toFile())) {
-        file.write(Integer.toString(NICENESS).getBytes(StandardCharsets.US_ASCII));
+        writeInTurn(file);
+      }
+    }
+  }
+
+  /**
+   * The kernel refuses this write if any process has made one within {@link #GAP}. That happens
+   * when several containers start together, and the loser would then starve beside the others.
+   */
+  private static void writeInTurn(OutputStream group) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        group.write(Integer.toString(NICENESS).getBytes(StandardCharsets.US_ASCII));
+        return;
+      } catch (IOException refused) {
+        if (attempt == ATTEMPTS) {
+          throw refused;
+        }
+        LockSupport.parkNanos(GAP.toNanos());
       }
     }
   }
