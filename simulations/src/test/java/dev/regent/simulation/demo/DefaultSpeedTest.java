@@ -10,7 +10,9 @@ import dev.regent.simulation.harness.cluster.ClusterPlan;
 import dev.regent.simulation.harness.cluster.LocalCluster;
 import dev.regent.simulation.harness.cluster.NodePlan;
 import dev.regent.simulation.harness.control.RedundancyWatch;
+import dev.regent.simulation.harness.os.Await;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,18 +60,37 @@ class DefaultSpeedTest {
       return new Side(cluster, new Drills(cluster, Drills.Audience.none()));
     }
 
+    /** The witness goes on confirming for 12 s after the previous fault's rejoin. */
+    private void awaitSteady() {
+      Await.until(
+          LIMIT, "only the standby confirms", () -> !synchronousStandbys().contains("\"w\""));
+    }
+
+    private String synchronousStandbys() {
+      try {
+        return run("psql", List.of("-Atc", "SHOW synchronous_standby_names"));
+      } catch (IOException failed) {
+        throw new UncheckedIOException(failed);
+      }
+    }
+
     double outage(String fault) {
+      awaitSteady();
       DrillResult result = drills.run(Faults.named(List.of(fault)).subList(0, 1), 1).getFirst();
       assertThat(result.isPassed()).as(result.toString()).isTrue();
       return result.outageMs();
     }
 
     String pgbench(String options) throws IOException {
-      Path log = cluster.scratch().resolve("pgbench.log");
+      return run("pgbench", List.of(options.split(" ")));
+    }
+
+    private String run(String program, List<String> options) throws IOException {
+      Path log = cluster.scratch().resolve(program + ".log");
       Files.deleteIfExists(log);
-      List<String> arguments = new ArrayList<>(List.of(options.split(" ")));
+      List<String> arguments = new ArrayList<>(options);
       arguments.add(cluster.plan().connection() + " password=" + cluster.client().password());
-      cluster.programs().run(log, "pgbench", arguments);
+      cluster.programs().run(log, program, arguments);
       return Files.readString(log);
     }
 
