@@ -149,6 +149,7 @@ final class JobDispatcher {
       case Job.Replay() -> done(new Replay(server)::alone);
       case Job.Promote promote -> {
         subscriptions.promotingUnder(promote.initial());
+        witness.expectPromotion();
         yield new PromotionJob(server, directory, sync).run(promote);
       }
       case Job.ApplySync apply -> {

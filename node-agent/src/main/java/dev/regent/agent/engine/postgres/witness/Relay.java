@@ -51,6 +51,7 @@ final class Relay implements AutoCloseable {
   private final RelayMeter meter = new RelayMeter();
   private final RelayWarning warning;
   private final RelayRest rest;
+  private final long startedAt;
   private final AtomicReference<Optional<StoreClient>> prepared;
   private volatile WitnessOrder order;
   private volatile StandbyWatch standbys;
@@ -70,7 +71,8 @@ final class Relay implements AutoCloseable {
     this.order = order;
     this.warning = new RelayWarning(server.warnings(), order.plan().node());
     this.rest = new RelayRest(server.waits());
-    this.workedAt = server.waits().now();
+    this.startedAt = server.waits().now();
+    this.workedAt = startedAt;
     this.standbys = StandbyWatch.since(new MonotonicTime(workedAt));
   }
 
@@ -187,7 +189,7 @@ final class Relay implements AutoCloseable {
     Optional<Stall> earlier = stall;
     stall = Optional.empty();
     try (StoreClient store = connect();
-        SqlSession session = WalStream.logIn(server.sessions(), order.plan().node())) {
+        SqlSession session = session()) {
       meter.connected(server.waits().now());
       connection = Optional.of(store);
       if (!isClosed) {
@@ -206,6 +208,10 @@ final class Relay implements AutoCloseable {
       reconsiderRest();
       link.changed();
     }
+  }
+
+  SqlSession session() throws JobFailed {
+    return link.session(order.plan().node());
   }
 
   private StoreClient connect() throws IOException {
@@ -233,6 +239,10 @@ final class Relay implements AutoCloseable {
   }
 
   private Duration watch() {
+    // Commits may be waiting for the stream's start, with which a login would compete.
+    if (stored.isEmpty() && !server.waits().passed(startedAt, RETRY)) {
+      return StandbyWatch.INTERVAL;
+    }
     try (SqlSession session = server.sessions().fresh()) {
       for (long step = 0; !isClosed; step++) {
         watch(session, step);

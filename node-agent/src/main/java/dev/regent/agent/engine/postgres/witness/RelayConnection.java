@@ -73,7 +73,7 @@ final class RelayConnection {
     }
   }
 
-  /** Takes a session of {@link WalStream#logIn}, which also serves the first stream. */
+  /** Takes a session of {@link Relay#session}, which also serves the first stream. */
   RelayConnection(ServerContext server, Relay relay, StoreClient store, SqlSession session)
       throws JobFailed, IOException {
     this.server = server;
@@ -144,9 +144,7 @@ final class RelayConnection {
   private SqlSession session() throws JobFailed {
     Optional<SqlSession> ready = unused;
     unused = Optional.empty();
-    return ready.isPresent()
-        ? ready.get()
-        : WalStream.logIn(server.sessions(), relay.order().plan().node());
+    return ready.isPresent() ? ready.get() : relay.session();
   }
 
   private boolean mayRest(WalPosition stored) {

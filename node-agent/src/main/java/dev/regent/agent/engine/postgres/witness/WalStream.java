@@ -3,7 +3,6 @@ package dev.regent.agent.engine.postgres.witness;
 import static java.util.concurrent.TimeUnit.MICROSECONDS;
 
 import dev.regent.agent.engine.postgres.job.JobFailed;
-import dev.regent.agent.engine.postgres.server.Sessions;
 import dev.regent.agent.engine.postgres.sql.MaintenanceDatabase;
 import dev.regent.agent.engine.postgres.sql.SqlSession;
 import dev.regent.protocol.Lsn;
@@ -49,7 +48,7 @@ final class WalStream {
   private boolean isBehind;
   private Optional<byte[]> peeked = Optional.empty();
 
-  /** Starts to stream in a session of {@link #logIn}. The stream ends with that session. */
+  /** Starts to stream in a session of {@link #prepare}. The stream ends with that session. */
   WalStream(SqlSession session, Lineage.Stretch stretch) throws JobFailed {
     this.stretch = stretch;
     // A stretch with a known end is read from an aligned position. The WAL sender may be unable to
@@ -60,8 +59,8 @@ final class WalStream {
     this.copy = session.startReplication(new WalPosition(stretch.source(), received));
   }
 
-  static SqlSession logIn(Sessions sessions, NodeId name) throws JobFailed {
-    SqlSession session = sessions.remote(sessions.own());
+  /** Gives a WAL sender session the witness's name, or closes it and fails. */
+  static SqlSession prepare(SqlSession session, NodeId name) throws JobFailed {
     try {
       if (session.database().equals(MaintenanceDatabase.LAST_RESORT)) {
         throw JobFailed.retry(

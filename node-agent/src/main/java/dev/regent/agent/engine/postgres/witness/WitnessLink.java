@@ -4,9 +4,11 @@ import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.recovery.Starter;
 import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
 import dev.regent.agent.engine.witness.store.StoreClient;
 import dev.regent.agent.linux.process.Failure;
 import dev.regent.controller.tls.MemberTls;
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.WitnessOrder;
 import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.wal.AcknowledgedWal;
@@ -29,6 +31,7 @@ public final class WitnessLink {
   private final ServerContext server;
   private final Runnable changed;
   private final StoreKeys keys;
+  private final EarlyLogin login;
   private volatile Optional<MemberTls> tls = Optional.empty();
   private volatile Optional<Relay> relay = Optional.empty();
   private Optional<StoreProbe> probe = Optional.empty();
@@ -39,6 +42,7 @@ public final class WitnessLink {
     this.server = server;
     this.changed = changed;
     this.keys = new StoreKeys(server);
+    this.login = new EarlyLogin(server.sessions());
   }
 
   /**
@@ -86,6 +90,11 @@ public final class WitnessLink {
     relay.ifPresent(one -> one.rest().holdAwake(isHeld));
   }
 
+  /** Prepares the relay that follows a promotion, if a witness keeps WAL. Never blocks. */
+  public synchronized void expectPromotion() {
+    probe.ifPresent(_ -> login.begin());
+  }
+
   public Optional<RelayReport> report() {
     return relay.map(Relay::report);
   }
@@ -122,6 +131,10 @@ public final class WitnessLink {
     } catch (IOException failed) {
       LOG.warn("Could not close the connection to the witness: {}", failed.getMessage());
     }
+  }
+
+  SqlSession session(NodeId witness) throws JobFailed {
+    return WalStream.prepare(login.session(), witness);
   }
 
   StoreKeys keys() {

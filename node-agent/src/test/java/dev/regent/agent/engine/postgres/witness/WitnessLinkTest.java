@@ -41,6 +41,33 @@ class WitnessLinkTest {
   }
 
   @Test
+  void theRelayConfirmsCommitsInASessionFromBeforeThePromotion() throws Exception {
+    TestNode a = given.a;
+    given.losePrimary();
+    a.must(new Job.Start());
+    a.engine.relay(Optional.of(given.order(Optional.empty())));
+    a.promote(4);
+    TestNode.await(
+        () ->
+            Thread.getAllStackTraces().keySet().stream()
+                .anyMatch(one ->
+                    one.getName().equals("wal-relay-login")
+                        && one.getState() == Thread.State.TIMED_WAITING),
+        "the early session is on offer");
+    String promoted = a.query("SELECT now()");
+
+    given.standIn();
+    a.must(new Job.Open());
+    a.insert(1);
+
+    assertThat(
+            a.query(
+                "SELECT backend_start < '%s' FROM pg_stat_replication WHERE application_name = 'w'"
+                    .formatted(promoted)))
+        .isEqualTo("t");
+  }
+
+  @Test
   void theStandbyGetsEveryCommitAcrossRestartsOfThePrimaryAndOfTheStore() throws Exception {
     given.standIn();
     given.run("CREATE TABLE secret AS SELECT 'marker-in-a-table' AS text");
