@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.simulation.drill.DrillResult;
 import dev.regent.simulation.drill.Drills;
+import dev.regent.simulation.drill.Fault;
 import dev.regent.simulation.drill.fault.Faults;
 import dev.regent.simulation.harness.cluster.ClusterFiles;
 import dev.regent.simulation.harness.cluster.ClusterPlan;
@@ -76,7 +77,8 @@ class DefaultSpeedTest {
 
     double outage(String fault) {
       awaitSteady();
-      DrillResult result = drills.run(Faults.named(List.of(fault)).subList(0, 1), 1).getFirst();
+      Fault timed = new BetweenRenewals(Faults.named(List.of(fault)).getFirst(), cluster.plan());
+      DrillResult result = drills.run(List.of(timed), 1).getFirst();
       assertThat(result.isPassed()).as(result.toString()).isTrue();
       return result.outageMs();
     }
