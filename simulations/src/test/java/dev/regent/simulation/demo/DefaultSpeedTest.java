@@ -46,7 +46,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DefaultSpeedTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int FAULTS = 7;
-  private static final int LOADS = 21;
+
+  /** One comparison varies by about 10%, so the median of this many varies by about 1%. */
+  private static final int LOADS = 101;
 
   private Side installed;
   private Side availability;

@@ -9,11 +9,15 @@ import java.time.Duration;
  *
  * @param position the primary's flush position at the time {@code at}
  */
-public record WalRate(Lsn position, MonotonicTime at, long bytesPerSecond) {
+public record WalRate(
+    Lsn position, MonotonicTime at, long bytesPerSecond, MonotonicTime busyUntil) {
   private static final Duration WINDOW = Duration.ofSeconds(2);
 
   /** From this rate on, a WAL sender that wakes at each commit slows the clients down. */
   private static final long BUSY = 128 << 10;
+
+  /** A load that comes in waves would otherwise find the relay awake at the start of each. */
+  private static final Duration LULL = Duration.ofSeconds(10);
 
   /** From this rate on, encrypting and storing the WAL does so too. */
   private static final long HIGH = 2 << 20;
@@ -21,23 +25,23 @@ public record WalRate(Lsn position, MonotonicTime at, long bytesPerSecond) {
   private static final long BURST_BYTES = 2 << 20;
 
   public static WalRate unknown(MonotonicTime now) {
-    return new WalRate(Lsn.ZERO, now, 0);
+    return new WalRate(Lsn.ZERO, now, 0, now);
   }
 
   /** Returns the state after a new reading of the primary's flush position. */
   public WalRate seen(Lsn written, MonotonicTime now) {
     if (position.equals(Lsn.ZERO)) {
-      return new WalRate(written, now, 0);
+      return new WalRate(written, now, 0, now);
     }
     if (now.since(at).compareTo(WINDOW) < 0) {
       return this;
     }
-    return new WalRate(
-        written, now, written.bytesSince(position) * 1000 / now.since(at).toMillis());
+    long rate = written.bytesSince(position) * 1000 / now.since(at).toMillis();
+    return new WalRate(written, now, rate, rate >= BUSY ? now.plus(LULL) : busyUntil);
   }
 
   public boolean isBusy() {
-    return bytesPerSecond >= BUSY;
+    return at.isBefore(busyUntil);
   }
 
   /**

@@ -11,13 +11,14 @@ class WalRateTest {
   private static final WalRate FIRST = WalRate.unknown(second(0)).seen(megabytes(100), second(0));
 
   @Test
-  void aRateHoldsUntilItsWindowHasPassed() {
+  void aPrimaryStaysBusyThroughAShortLull() {
     assertThat(FIRST.isBusy()).as("the first reading is no rate").isFalse();
 
     WalRate rate = FIRST.seen(megabytes(101), second(2));
     assertThat(rate.isBusy()).isTrue();
-    assertThat(rate.seen(megabytes(101), second(3)).isBusy()).isTrue();
-    assertThat(rate.seen(megabytes(101), second(4)).isBusy()).isFalse();
+    WalRate quiet = rate.seen(megabytes(101), second(10));
+    assertThat(quiet.isBusy()).isTrue();
+    assertThat(quiet.seen(megabytes(101), second(12)).isBusy()).isFalse();
   }
 
   @Test
