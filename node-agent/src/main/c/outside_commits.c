@@ -48,6 +48,7 @@
 #define FEEDBACK_FLUSH 9
 
 extern bool regent_enabled;
+void regent_exit_if_orphaned(void);
 void regent_init_outside_commits(void);
 void regent_record_slots(void);
 
@@ -74,6 +75,7 @@ static void await_standbys(XLogRecPtr end) {
     waiting = true;
     canceled = false;
     SyncRepWaitForLSN(end, false);
+    regent_exit_if_orphaned();
     waiting = false;
     assign_synchronous_commit(synchronous_commit = own, NULL);
     RESUME_INTERRUPTS();

@@ -43,6 +43,7 @@
 
 PG_MODULE_MAGIC;
 PGDLLEXPORT void _PG_init(void);
+void regent_exit_if_orphaned(void);
 void regent_init_outside_commits(void);
 void regent_init_refusals(void);
 void regent_init_release(void);
@@ -79,10 +80,14 @@ static void defer_interrupts(void) {
   CHECK_FOR_INTERRUPTS();
 }
 
+/* The postmaster's death ends a wait for the standbys, but confirms nothing. */
+void regent_exit_if_orphaned(void) {
+  if (ProcDiePending && !PostmasterIsAliveInternal()) _exit(2);
+}
+
 static void deliver_interrupts(void) {
   if (!deferring) return;
-  /* The postmaster's death has ended the wait, so a subscription must not confirm the commit. */
-  if (ProcDiePending && !PostmasterIsAliveInternal()) _exit(2);
+  regent_exit_if_orphaned();
   sigaction(SIGINT, &own_cancel_handler, NULL);
   sigaction(SIGTERM, &own_terminate_handler, NULL);
   deferring = false;

@@ -56,6 +56,12 @@ final class Nodes {
     return task;
   }
 
+  /** Kills only the postmaster, whose death ends the wait of the one process that waits. */
+  static void killPostmasterOfWaiter(TestNode node) throws SQLException {
+    long waiter = Long.parseLong(node.query("SELECT pid " + WAITING));
+    ProcessHandle.of(waiter).flatMap(ProcessHandle::parent).orElseThrow().destroyForcibly();
+  }
+
   static void signal(String name, String process) throws Exception {
     assertThat(new ProcessBuilder("kill", "-" + name, process).start().waitFor()).isZero();
   }

@@ -43,7 +43,7 @@ class S6SubscriptionTest {
           "SELECT confirmed_flush_lsn >= '%s' FROM pg_replication_slots WHERE slot_name = 's'"
               .formatted(a.query("SELECT max(remote_lsn::text) FROM pg_replication_origin_status"));
 
-      killOnlyThePostmaster(a);
+      Nodes.killPostmasterOfWaiter(a);
       Nodes.awaitTrue(
           publisher, "SELECT NOT active FROM pg_replication_slots WHERE slot_name = 's'");
       assertThat(publisher.query(confirmed)).as("after the postmaster's death").isEqualTo("f");
@@ -75,10 +75,5 @@ class S6SubscriptionTest {
                 + " password=app' PUBLICATION p WITH (synchronous_commit = on, copy_data = false)")
             .formatted(publisher.endpoint.port()));
     Nodes.awaitTrue(subscriber, "SELECT count(received_lsn) = 1 FROM pg_stat_subscription");
-  }
-
-  private static void killOnlyThePostmaster(TestNode node) throws SQLException {
-    long worker = Long.parseLong(node.query("SELECT pid " + Nodes.WAITING));
-    ProcessHandle.of(worker).flatMap(ProcessHandle::parent).orElseThrow().destroyForcibly();
   }
 }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("process")
 @DisplayName("S9: nothing that depends on unconfirmed WAL leaves the primary")
@@ -41,19 +42,54 @@ class S9OutsideCommitsTest {
       TestNode subscriber = target.get(0);
       publisher.becomeFirstPrimary();
       subscriber.becomeFirstPrimary();
-      Nodes.execute(publisher, "CREATE PUBLICATION p FOR TABLE rows", "CREATE SEQUENCE numbers");
-      Nodes.execute(
-          subscriber,
-          ("CREATE SUBSCRIPTION s CONNECTION 'host=127.0.0.1 port=%d dbname=postgres user=app"
-                  + " password=app' PUBLICATION p WITH (copy_data = false)")
-              .formatted(publisher.endpoint.port()));
-      Nodes.awaitTrue(subscriber, "SELECT count(received_lsn) = 1 FROM pg_stat_subscription");
+      Nodes.execute(publisher, "CREATE SEQUENCE numbers");
+      subscribe(publisher, subscriber);
 
       aConsumerGetsNoUnconfirmedRow(publisher, subscriber);
       aSubscriptionConfirmsNoUnconfirmedRow(publisher, subscriber);
       Nodes.execute(subscriber, "DROP SUBSCRIPTION s");
       aQueryReturnsNoUnconfirmedResult(publisher);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void thePostmastersDeathReleasesNothing(boolean ofPublisher) throws Exception {
+    try (TestCluster source = new TestCluster(Programs.chosen(), "logical", List.of("p"));
+        TestCluster target = new TestCluster(Programs.chosen(), "replica", List.of("s"))) {
+      TestNode publisher = source.get(0);
+      TestNode subscriber = target.get(0);
+      publisher.becomeFirstPrimary();
+      subscriber.becomeFirstPrimary();
+      subscribe(publisher, subscriber);
+      TestNode dying = ofPublisher ? publisher : subscriber;
+      dying.sync(SyncRule.BLOCK);
+      Nodes.execute(publisher, "SET synchronous_commit = local", "INSERT INTO rows VALUES (1)");
+      String end = publisher.query("SELECT pg_current_wal_flush_lsn()");
+      Nodes.awaitTrue(dying, "SELECT count(*) = 1 " + Nodes.WAITING);
+
+      Nodes.killPostmasterOfWaiter(dying);
+
+      if (ofPublisher) {
+        Nodes.awaitTrue(subscriber, "SELECT count(received_lsn) = 0 FROM pg_stat_subscription");
+        assertThat(subscriber.query("SELECT count(*) FROM rows")).isEqualTo("0");
+      } else {
+        String slot = " FROM pg_replication_slots WHERE slot_name = 's'";
+        Nodes.awaitTrue(publisher, "SELECT NOT active" + slot);
+        assertThat(publisher.query("SELECT confirmed_flush_lsn < '" + end + "'" + slot))
+            .isEqualTo("t");
+      }
+    }
+  }
+
+  private static void subscribe(TestNode publisher, TestNode subscriber) throws SQLException {
+    Nodes.execute(publisher, "CREATE PUBLICATION p FOR TABLE rows");
+    Nodes.execute(
+        subscriber,
+        ("CREATE SUBSCRIPTION s CONNECTION 'host=127.0.0.1 port=%d dbname=postgres user=app"
+                + " password=app' PUBLICATION p WITH (copy_data = false)")
+            .formatted(publisher.endpoint.port()));
+    Nodes.awaitTrue(subscriber, "SELECT count(received_lsn) = 1 FROM pg_stat_subscription");
   }
 
   private static void aConsumerGetsNoUnconfirmedRow(TestNode publisher, TestNode subscriber)
