@@ -134,11 +134,15 @@ static void await_recovered_commits(void) {
 
 static void on_transaction(XactEvent event, void *argument) {
   if (event == XACT_EVENT_PRE_COMMIT || event == XACT_EVENT_PRE_PREPARE) {
-    /* The postmaster's death ends all waits, so this transaction may have read unconfirmed rows. */
-    if (regent_enabled && !PostmasterIsAliveInternal())
+    /*
+     * The postmaster's death ends all waits, so this transaction may have read unconfirmed rows.
+     * A subscription can save the system call, because its reports wait for the standbys.
+     */
+    if (IsLogicalWorker())
+      await_recovered_commits();
+    else if (regent_enabled && !PostmasterIsAliveInternal())
       ereport(FATAL, (errcode(ERRCODE_ADMIN_SHUTDOWN),
                       errmsg("terminating connection because the postmaster has exited")));
-    if (IsLogicalWorker()) await_recovered_commits();
     if (event == XACT_EVENT_PRE_PREPARE || TransactionIdIsValid(GetTopTransactionIdIfAny()))
       defer_interrupts();
   } else if (event == XACT_EVENT_COMMIT || event == XACT_EVENT_PREPARE ||
