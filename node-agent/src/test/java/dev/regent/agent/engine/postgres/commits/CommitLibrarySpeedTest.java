@@ -30,6 +30,9 @@ class CommitLibrarySpeedTest {
       "DO $$ BEGIN FOR i IN 1..%d LOOP INSERT INTO fed VALUES (i); COMMIT; END LOOP; END $$"
           .formatted(TRANSACTIONS);
 
+  private static final String AWAIT_ROWS =
+      "DO $$ BEGIN WHILE count(*) < %d FROM %s LOOP PERFORM pg_sleep(0.1); END LOOP; END $$";
+
   private final TestCluster with = new TestCluster(Programs.chosen(), "logical", List.of("a", "b"));
   private final TestCluster without =
       new TestCluster(Programs.chosen(), "logical", List.of("a", "b"));
@@ -121,7 +124,9 @@ class CommitLibrarySpeedTest {
       publisher.query("SELECT pg_logical_emit_message(true, 'flush', txid_current()::text)");
       holder.commit();
     }
-    Nodes.awaitTrue(node, "SELECT count(*) = %d FROM %s".formatted(TRANSACTIONS, table));
+    // A login for each poll would take more CPU time than the subscription.
+    Nodes.execute(
+        node, "SET statement_timeout = '1min'", AWAIT_ROWS.formatted(TRANSACTIONS, table));
     return 1
         / Double.parseDouble(
             node.query("SELECT extract(epoch FROM max(at) - min(at)) FROM " + table));
