@@ -30,9 +30,6 @@ class CommitLibrarySpeedTest {
       "DO $$ BEGIN FOR i IN 1..%d LOOP INSERT INTO fed VALUES (i); COMMIT; END LOOP; END $$"
           .formatted(TRANSACTIONS);
 
-  private static final String AWAIT_ROWS =
-      "DO $$ BEGIN WHILE count(*) < %d FROM %s LOOP PERFORM pg_sleep(0.1); END LOOP; END $$";
-
   private final TestCluster with = new TestCluster(Programs.chosen(), "logical", List.of("a", "b"));
   private final TestCluster without =
       new TestCluster(Programs.chosen(), "logical", List.of("a", "b"));
@@ -126,7 +123,10 @@ class CommitLibrarySpeedTest {
     }
     // A login for each poll would take more CPU time than the subscription.
     Nodes.execute(
-        node, "SET statement_timeout = '1min'", AWAIT_ROWS.formatted(TRANSACTIONS, table));
+        node,
+        "SET statement_timeout = '1min'",
+        "DO $$ BEGIN WHILE count(*) < %d FROM %s LOOP PERFORM pg_sleep(0.1); END LOOP; END $$"
+            .formatted(TRANSACTIONS, table));
     return 1
         / Double.parseDouble(
             node.query("SELECT extract(epoch FROM max(at) - min(at)) FROM " + table));
