@@ -119,7 +119,7 @@ static const PQcommMethods *own_methods;
 static PQcommMethods sender_methods;
 
 /* Waits until the standbys have the record that is being decoded, which begins at sentPtr. */
-static void hold_decoded(void) {
+static void hold_decoded(bool is_data) {
   static XLogRecPtr safe, decoding;
   if (!regent_enabled || MyReplicationSlot == NULL || !SlotIsLogical(MyReplicationSlot)) return;
   XLogRecPtr start = MyWalSnd->sentPtr;
@@ -129,7 +129,8 @@ static void hold_decoded(void) {
   XLogRecPtr end = flushed();
   await_standbys(end);
   safe = end;
-  decoding = start;
+  /* A keepalive can come before that record has been written. */
+  if (is_data) decoding = start;
 }
 
 static bool is_node(void) {
@@ -151,7 +152,7 @@ static int on_reply(char type, const char *body, size_t length) {
 }
 
 static void on_stream(char type, const char *body, size_t length) {
-  hold_decoded();
+  hold_decoded(length > 0 && body[0] == 'w');
   own_methods->putmessage_noblock(type, body, length);
 }
 

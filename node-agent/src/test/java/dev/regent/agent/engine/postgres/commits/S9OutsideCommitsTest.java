@@ -7,6 +7,7 @@ import dev.regent.agent.engine.postgres.Programs;
 import dev.regent.agent.engine.postgres.TestCluster;
 import dev.regent.agent.engine.postgres.TestNode;
 import dev.regent.protocol.SyncRule;
+import dev.regent.protocol.message.Remedy;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -79,6 +80,40 @@ class S9OutsideCommitsTest {
         assertThat(publisher.query("SELECT confirmed_flush_lsn < '" + end + "'" + slot))
             .isEqualTo("t");
       }
+    }
+  }
+
+  /** The commit record begins where the WAL sender was when it sent its last keepalive. */
+  @Test
+  void aKeepaliveVouchesForNoLaterCommit() throws Exception {
+    try (TestCluster source = new TestCluster(Programs.chosen(), "logical", List.of("p", "b"));
+        TestCluster target = new TestCluster(Programs.chosen(), "replica", List.of("s"))) {
+      TestNode publisher = source.get(0);
+      TestNode standby = source.get(1);
+      TestNode subscriber = target.get(0);
+      publisher.becomeFirstPrimary();
+      standby.follow(publisher, Remedy.NONE);
+      publisher.sync(new SyncRule(1, List.of(standby.id)));
+      subscriber.becomeFirstPrimary();
+      subscribe(publisher, subscriber);
+      String receiver = standby.query("SELECT pid FROM pg_stat_wal_receiver");
+      try (Connection client = publisher.admin()) {
+        client.setAutoCommit(false);
+        client.createStatement().execute("SET synchronous_commit = local");
+        client.createStatement().execute("INSERT INTO rows VALUES (1)");
+        publisher.query("SELECT pg_logical_emit_message(true, 'flush', txid_current()::text)");
+        String end = publisher.query("SELECT pg_current_wal_flush_lsn()");
+        Nodes.awaitTrue(
+            subscriber, "SELECT latest_end_lsn >= '%s' FROM pg_stat_subscription".formatted(end));
+        Nodes.signal("STOP", receiver);
+        client.commit();
+
+        Nodes.awaitTrue(publisher, "SELECT bool_or(backend_type = 'walsender') " + Nodes.WAITING);
+        assertThat(subscriber.query("SELECT count(*) FROM rows")).isEqualTo("0");
+      } finally {
+        Nodes.signal("CONT", receiver);
+      }
+      Nodes.awaitTrue(subscriber, "SELECT count(*) = 1 FROM rows");
     }
   }
 
