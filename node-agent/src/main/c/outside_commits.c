@@ -200,16 +200,18 @@ static void on_transaction(XactEvent event, void *argument) {
 
 static object_access_hook_type next_access;
 static ExecutorRun_hook_type next_run;
-/* Whether the statement calls a function whose result depends on WAL outside of any commit. */
-static bool shows_wal;
+/* Whether the statement draws a number, whose WAL belongs to no commit. */
+static bool draws_number;
+/* Whether the transaction reads a slot. A cursor can do so in any of its later statements. */
+static bool reads_slot;
 static bool changes_slots;
 static int depth;
 
 static void on_access(ObjectAccessType access, Oid catalog, Oid object, int part, void *argument) {
   if (next_access != NULL) next_access(access, catalog, object, part, argument);
   if (access != OAT_FUNCTION_EXECUTE) return;
-  shows_wal |= object == NEXTVAL && synchronous_commit > SYNCHRONOUS_COMMIT_LOCAL_FLUSH;
-  shows_wal |= object >= FIRST_SLOT_CHANGES && object <= LAST_SLOT_CHANGES;
+  draws_number |= object == NEXTVAL && synchronous_commit > SYNCHRONOUS_COMMIT_LOCAL_FLUSH;
+  reads_slot |= object >= FIRST_SLOT_CHANGES && object <= LAST_SLOT_CHANGES;
   changes_slots |= object == CREATE_LOGICAL_SLOT || object == DROP_SLOT ||
                    (object >= FIRST_LOGICAL_COPY && object <= LAST_LOGICAL_COPY);
 }
@@ -218,7 +220,7 @@ static void on_access(ObjectAccessType access, Oid catalog, Oid object, int part
 static void finish_rows(const QueryDesc *query, uint64 count) {
   bool to_client = query->dest->mydest == DestRemote || query->dest->mydest == DestRemoteExecute;
   bool holds = regent_enabled && to_client && query->operation == CMD_SELECT;
-  if (count == 0 || query->estate->es_processed < count) shows_wal = false;
+  if (count == 0 || query->estate->es_processed < count) draws_number = false;
   if (holds && !RecoveryInProgress()) await_standbys(flush_all());
 }
 
@@ -241,11 +243,16 @@ static void on_run(RUN_PARAMETERS) {
   }
   PG_END_TRY();
   if (--depth > 0) return;
-  if (shows_wal) finish_rows(query, count);
+  if (draws_number) finish_rows(query, count);
+  if (reads_slot && regent_enabled && !RecoveryInProgress()) await_standbys(flushed());
   if (changes_slots) {
     changes_slots = false;
     publish_slots();
   }
+}
+
+static void forget_slot_reads(XactEvent event, void *argument) {
+  if (event != XACT_EVENT_PRE_COMMIT) reads_slot = false;
 }
 
 void regent_init_outside_commits(void) {
@@ -254,6 +261,7 @@ void regent_init_outside_commits(void) {
   next_authentication = ClientAuthentication_hook;
   ClientAuthentication_hook = on_authentication;
   RegisterXactCallback(on_transaction, NULL);
+  RegisterXactCallback(forget_slot_reads, NULL);
   next_access = object_access_hook;
   object_access_hook = on_access;
   next_run = ExecutorRun_hook ? ExecutorRun_hook : standard_ExecutorRun;

@@ -162,10 +162,11 @@ class S9OutsideCommitsTest {
       client.createStatement().execute("INSERT INTO rows VALUES (100 + nextval('numbers'))");
       client.createStatement().execute("TABLE rows");
       client.rollback();
-      for (String query :
-          List.of("nextval('numbers')", "pg_logical_slot_get_changes('polled', NULL, NULL)")) {
+      String changes = "SELECT pg_logical_slot_get_changes('polled', NULL, NULL)";
+      String fetch = "DECLARE c CURSOR FOR " + changes + "; FETCH ALL c";
+      for (String query : List.of("SELECT nextval('numbers')", changes, fetch)) {
         Statement statement = client.createStatement();
-        Future<?> result = Nodes.startWaiting(node, () -> statement.execute("SELECT " + query));
+        Future<?> result = Nodes.startWaiting(node, () -> statement.execute(query));
         statement.cancel();
         assertThatThrownBy(result::get).hasMessageContaining("canceling statement");
         client.rollback();
