@@ -37,6 +37,7 @@ public final class BackedUpCluster implements AutoCloseable {
 
   private final LocalCluster cluster;
   private final Path directory;
+  private String passphrase = "";
 
   /** What a command printed, and its exit code. */
   public record Ran(int code, String out, String err) {
@@ -63,7 +64,9 @@ public final class BackedUpCluster implements AutoCloseable {
   public static BackedUpCluster start(Path directory) throws IOException {
     BackedUpCluster started = startWithoutBackups(directory);
     try {
-      started.regent("backup", "setup", "--repository", "" + started.repository()).succeeded();
+      String printed =
+          started.regent("backup", "setup", "--repository", "" + started.repository()).succeeded();
+      started.passphrase = printed.replaceFirst("(?s).*repo1-cipher-pass=(\\w+).*", "$1");
       started.awaitRedundant();
       return started;
     } catch (RuntimeException | AssertionError failed) {
@@ -128,6 +131,11 @@ public final class BackedUpCluster implements AutoCloseable {
         Long.parseLong(value("SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'"));
     Signals.freeze(archiver);
     return archiver;
+  }
+
+  /** Returns the passphrase that the setup in {@link #start} has printed. */
+  public String passphrase() {
+    return passphrase;
   }
 
   public LocalCluster cluster() {

@@ -110,17 +110,19 @@ class PointInTimeTest {
   void aRepositoryThatHasBeenReplacedIsRefused() throws Exception {
     assertThat(refusalWith(cluster.makeDirectory("unmounted")))
         .contains("check that it is mounted");
-    assertThat(refusalWith(cluster.foreignRepository("foreign")))
+    assertThat(refusalWith(encrypted("foreign", cluster.passphrase())))
         .contains("belongs to another database cluster");
-    Path encrypted =
-        cluster.foreignRepository(
-            "encrypted",
-            "PGBACKREST_REPO1_CIPHER_TYPE=aes-256-cbc",
-            "PGBACKREST_REPO1_CIPHER_PASS=unknown");
-    assertThat(refusalWith(encrypted)).contains("another passphrase");
+    assertThat(refusalWith(encrypted("encrypted", "unknown"))).contains("another passphrase");
 
     assertThat(client.siblings("regent_restore")).isEmpty();
     assertThat(cluster.value(COUNT)).isEqualTo("1");
+  }
+
+  private Path encrypted(String name, String passphrase) throws IOException {
+    return cluster.foreignRepository(
+        name,
+        "PGBACKREST_REPO1_CIPHER_TYPE=aes-256-cbc",
+        "PGBACKREST_REPO1_CIPHER_PASS=" + passphrase);
   }
 
   /** The first restore waits for the primary's archiver, which is frozen. */
