@@ -144,8 +144,12 @@ class ChangeCaptureTest {
     assertThat(regent(cluster, "status").out()).contains(named);
     assertThat(regent(cluster, "switchover", "--yes").succeeded())
         .containsSubsequence("warning: ", named, target + " is the primary");
-    assertThat(regent(cluster, "status").out())
-        .contains("were lost in a role change: polling, streaming (");
+    // The warning reaches the coordinator with the new primary's next report.
+    Await.result(
+        LIMIT,
+        "the warning about the lost slots",
+        () -> regent(cluster, "status").out(),
+        out -> out.contains("were lost in a role change: polling, streaming ("));
   }
 
   private static String possibleSwitchover(LocalCluster cluster) {

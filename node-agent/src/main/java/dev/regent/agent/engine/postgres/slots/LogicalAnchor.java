@@ -155,9 +155,7 @@ public record LogicalAnchor(ServerContext server) {
       }
       // Record the upstream's slots only if it is this cluster's primary. The slots of a standby or
       // of a server at the other site are not tracked afterward, so the list would go stale.
-      boolean follows =
-          server.peers().now().stream().anyMatch(peer -> peer.endpoint().equals(upstream))
-              && !session.isTrue("SELECT pg_is_in_recovery()");
+      boolean follows = isPeer(upstream) && !session.isTrue("SELECT pg_is_in_recovery()");
       SlotNotes notes =
           follows
               ? SlotNotes.of(SlotNotes.Seen.STANDBY, session)
@@ -173,6 +171,49 @@ public record LogicalAnchor(ServerContext server) {
         new SlotWarnings(server).atRisk(SlotForecast.byPosition(notes, placed));
       }
     }
+  }
+
+  /**
+   * Brings this running standby's anchor level with those of a new primary, before it replays that
+   * primary's WAL. From version 16 on, PostgreSQL would invalidate an anchor that is further behind
+   * as soon as the primary removes a catalog row.
+   */
+  public void catchUp(Endpoint endpoint, SqlSession upstream) throws JobFailed, IOException {
+    if (!isPeer(endpoint)
+        || !server.files().isDirectory(directory())
+        || !AnchorRepair.needsNoRestart(server)
+        || server.isStarting()
+        || UserSlot.of(upstream).stream().noneMatch(UserSlot::isLogical)) {
+      return;
+    }
+    String target =
+        upstream.value(
+            "SELECT max(confirmed_flush_lsn) FROM pg_replication_slots"
+                + " WHERE starts_with(slot_name, ?) AND NOT pg_is_in_recovery() AND ?",
+            PREFIX,
+            BEHIND_ALL);
+    if (target.isEmpty()) {
+      return;
+    }
+    // A former primary's own copies of the users' slots may be invalidated too, so a promotion must
+    // recreate them from now on.
+    SlotNotes.of(SlotNotes.Seen.STANDBY, upstream).write(server);
+    // An advance moves catalog_xmin only as far as the position at which it began.
+    for (int pass = 0; pass < 2; pass++) {
+      server
+          .sql()
+          .runWithin(
+              CREATE_LIMIT,
+              "SELECT pg_replication_slot_advance(slot_name, greatest(?, confirmed_flush_lsn))"
+                  + " FROM pg_replication_slots WHERE slot_name = ?"
+                  + ALIVE,
+              Lsn.parse(target),
+              of(server.settings().node()));
+    }
+  }
+
+  private boolean isPeer(Endpoint endpoint) {
+    return server.peers().now().stream().anyMatch(peer -> peer.endpoint().equals(endpoint));
   }
 
   /**

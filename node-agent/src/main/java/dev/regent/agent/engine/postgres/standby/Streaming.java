@@ -26,6 +26,11 @@ record Streaming(ServerContext server, DataDirectory directory, Starter starter)
   /** Follows the upstream without a restart. A standby handles a timeline switch by itself. */
   void attach(Job.Follow job, UpstreamServer upstream) throws JobFailed, IOException {
     upstream.ensureSlot(PostgresSettings.slotOf(server.settings().node()));
+    try {
+      new LogicalAnchor(server).catchUp(job.upstream().endpoint(), upstream.session());
+    } catch (JobFailed notNow) {
+      LOG.warn("This node may have to replace its logical slot: {}", notNow.getMessage());
+    }
     ConfigFiles config = server.config();
     directory.removeCut();
     config.writeDynamic(config.following(Optional.of(job.upstream())));
