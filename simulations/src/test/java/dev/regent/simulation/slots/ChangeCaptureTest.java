@@ -144,12 +144,9 @@ class ChangeCaptureTest {
     assertThat(regent(cluster, "status").out()).contains(named);
     assertThat(regent(cluster, "switchover", "--yes").succeeded())
         .containsSubsequence("warning: ", named, target + " is the primary");
-    // The warning reaches the coordinator with the new primary's next report.
-    Await.result(
-        LIMIT,
-        "the warning about the lost slots",
-        () -> regent(cluster, "status").out(),
-        out -> out.contains("were lost in a role change: polling, streaming ("));
+    // Slots are listed together only if their consumers stopped at the same position.
+    assertThat(regent(cluster, "status").out())
+        .containsPattern("were lost in a role change: polling(, | \\([^)]*\\); )streaming \\(");
   }
 
   private static String possibleSwitchover(LocalCluster cluster) {
