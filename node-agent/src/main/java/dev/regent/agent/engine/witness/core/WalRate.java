@@ -16,11 +16,11 @@ public record WalRate(
   /** From this rate on, a WAL sender that wakes at each commit slows the clients down. */
   private static final long BUSY = 128 << 10;
 
-  /** A load that comes in waves would otherwise find the relay awake at the start of each. */
-  private static final Duration LULL = Duration.ofSeconds(10);
-
   /** From this rate on, encrypting and storing the WAL does so too. */
   private static final long HIGH = 2 << 20;
+
+  /** A primary counts as busy for this long, so that the relay rests between waves of load. */
+  private static final Duration LULL = Duration.ofSeconds(10);
 
   private static final long BURST_BYTES = 2 << 20;
 

@@ -11,6 +11,14 @@ class WalRateTest {
   private static final WalRate FIRST = WalRate.unknown(second(0)).seen(megabytes(100), second(0));
 
   @Test
+  void aRateHoldsUntilItsWindowHasPassed() {
+    WalRate rate = FIRST.seen(megabytes(101), second(2));
+
+    assertThat(rate.seen(megabytes(101), second(3))).isEqualTo(rate);
+    assertThat(rate.seen(megabytes(101), second(4)).bytesPerSecond()).isZero();
+  }
+
+  @Test
   void aPrimaryStaysBusyThroughAShortLull() {
     assertThat(FIRST.isBusy()).as("the first reading is no rate").isFalse();
 
