@@ -246,11 +246,16 @@ public final class SyncControl {
 
   /**
    * Returns whether all streaming WAL senders have sent up to this position. A stuck sender is
-   * terminated after a while, since its standby acknowledges nothing anyway.
+   * terminated after a while, since its standby acknowledges nothing anyway. A logical consumer may
+   * be far behind, and does not matter unless the rule that its sender has read names it.
    */
   private boolean allSent(Lsn written, long start) throws JobFailed {
     Sql behind =
-        Sql.of("FROM pg_stat_replication WHERE state = 'streaming' AND sent_lsn < ?", written);
+        Sql.of(
+            "FROM pg_stat_replication WHERE state = 'streaming' AND sent_lsn < ?"
+                + " AND (sync_priority > 0 OR NOT EXISTS (SELECT FROM pg_replication_slots"
+                + " WHERE active_pid = pid AND slot_type = 'logical'))",
+            written);
     if (server.waits().passed(start, SENDER_PATIENCE)) {
       server.sql().run("SELECT pg_terminate_backend(pid) ?", behind);
     }

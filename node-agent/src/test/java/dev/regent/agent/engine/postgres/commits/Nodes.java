@@ -21,6 +21,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Steps that the tests of this package share. */
 final class Nodes {
@@ -46,6 +48,21 @@ final class Nodes {
           }
         },
         query);
+  }
+
+  /** Subscribes to the table "rows", with further options, and returns when the stream runs. */
+  static void subscribe(TestNode publisher, TestNode subscriber, String... options)
+      throws SQLException {
+    execute(publisher, "CREATE PUBLICATION p FOR TABLE rows");
+    execute(
+        subscriber,
+        ("CREATE SUBSCRIPTION s CONNECTION 'host=127.0.0.1 port=%d dbname=postgres user=app"
+                + " password=app' PUBLICATION p WITH (%s)")
+            .formatted(
+                publisher.endpoint.port(),
+                Stream.concat(Stream.of("copy_data = false"), Stream.of(options))
+                    .collect(Collectors.joining(", "))));
+    awaitTrue(subscriber, "SELECT count(received_lsn) = 1 FROM pg_stat_subscription");
   }
 
   /** Starts a statement, and returns when its commit waits for a standby. */

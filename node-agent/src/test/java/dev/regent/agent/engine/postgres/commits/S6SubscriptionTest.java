@@ -8,7 +8,6 @@ import dev.regent.agent.engine.postgres.TestCluster;
 import dev.regent.agent.engine.postgres.TestNode;
 import dev.regent.protocol.SyncRule;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,7 +34,9 @@ class S6SubscriptionTest {
         TestCluster cluster = new TestCluster(programs, "replica", List.of("a"))) {
       TestNode publisher = source.get(0);
       TestNode a = cluster.get(0);
-      subscribe(a, publisher);
+      publisher.becomeFirstPrimary();
+      a.becomeFirstPrimary();
+      Nodes.subscribe(publisher, a, "synchronous_commit = on");
       a.sync(SyncRule.BLOCK);
       publisher.insert(1);
       Nodes.awaitTrue(a, "SELECT count(*) = 1 " + Nodes.WAITING);
@@ -63,17 +64,5 @@ class S6SubscriptionTest {
       Nodes.awaitTrue(publisher, confirmed);
       Nodes.awaitTrue(a, "SELECT count(*) = 2 FROM rows");
     }
-  }
-
-  private static void subscribe(TestNode subscriber, TestNode publisher) throws SQLException {
-    publisher.becomeFirstPrimary();
-    subscriber.becomeFirstPrimary();
-    Nodes.execute(publisher, "CREATE PUBLICATION p FOR TABLE rows");
-    Nodes.execute(
-        subscriber,
-        ("CREATE SUBSCRIPTION s CONNECTION 'host=127.0.0.1 port=%d dbname=postgres user=app"
-                + " password=app' PUBLICATION p WITH (synchronous_commit = on, copy_data = false)")
-            .formatted(publisher.endpoint.port()));
-    Nodes.awaitTrue(subscriber, "SELECT count(received_lsn) = 1 FROM pg_stat_subscription");
   }
 }

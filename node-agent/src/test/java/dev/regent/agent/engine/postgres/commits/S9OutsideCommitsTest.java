@@ -8,6 +8,7 @@ import dev.regent.agent.engine.postgres.TestCluster;
 import dev.regent.agent.engine.postgres.TestNode;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.message.Remedy;
+import java.io.Writer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
 
 @Tag("process")
 @DisplayName("S9: nothing that depends on unconfirmed WAL leaves the primary")
@@ -44,7 +46,7 @@ class S9OutsideCommitsTest {
       publisher.becomeFirstPrimary();
       subscriber.becomeFirstPrimary();
       Nodes.execute(publisher, "CREATE SEQUENCE numbers");
-      subscribe(publisher, subscriber);
+      Nodes.subscribe(publisher, subscriber);
 
       aConsumerGetsNoUnconfirmedRow(publisher, subscriber);
       aSubscriptionConfirmsNoUnconfirmedRow(publisher, subscriber);
@@ -62,7 +64,7 @@ class S9OutsideCommitsTest {
       TestNode subscriber = target.get(0);
       publisher.becomeFirstPrimary();
       subscriber.becomeFirstPrimary();
-      subscribe(publisher, subscriber);
+      Nodes.subscribe(publisher, subscriber);
       TestNode dying = ofPublisher ? publisher : subscriber;
       dying.sync(SyncRule.BLOCK);
       Nodes.execute(publisher, "SET synchronous_commit = local", "INSERT INTO rows VALUES (1)");
@@ -95,7 +97,7 @@ class S9OutsideCommitsTest {
       standby.follow(publisher, Remedy.NONE);
       publisher.sync(new SyncRule(1, List.of(standby.id)));
       subscriber.becomeFirstPrimary();
-      subscribe(publisher, subscriber);
+      Nodes.subscribe(publisher, subscriber);
       String receiver = standby.query("SELECT pid FROM pg_stat_wal_receiver");
       try (Connection client = publisher.admin()) {
         client.setAutoCommit(false);
@@ -117,14 +119,30 @@ class S9OutsideCommitsTest {
     }
   }
 
-  private static void subscribe(TestNode publisher, TestNode subscriber) throws SQLException {
-    Nodes.execute(publisher, "CREATE PUBLICATION p FOR TABLE rows");
-    Nodes.execute(
-        subscriber,
-        ("CREATE SUBSCRIPTION s CONNECTION 'host=127.0.0.1 port=%d dbname=postgres user=app"
-                + " password=app' PUBLICATION p WITH (copy_data = false)")
-            .formatted(publisher.endpoint.port()));
-    Nodes.awaitTrue(subscriber, "SELECT count(received_lsn) = 1 FROM pg_stat_subscription");
+  @Test
+  void aStricterRuleLeavesASlowConsumerConnected() throws Exception {
+    try (TestCluster source = new TestCluster(Programs.chosen(), "logical", List.of("p"));
+        TestCluster target = new TestCluster(Programs.chosen(), "replica", List.of("s"))) {
+      TestNode publisher = source.get(0);
+      TestNode subscriber = target.get(0);
+      publisher.becomeFirstPrimary();
+      subscriber.becomeFirstPrimary();
+      Nodes.subscribe(publisher, subscriber);
+      String streaming = "FROM pg_stat_replication WHERE state = 'streaming'";
+      Nodes.awaitTrue(publisher, "SELECT count(*) = 1 " + streaming);
+      String sender = publisher.query("SELECT pid " + streaming);
+      Nodes.signal("STOP", sender);
+      try {
+        publisher.sync(SyncRule.BLOCK);
+      } finally {
+        Nodes.signal("CONT", sender);
+      }
+
+      publisher.sync(SyncRule.NONE);
+      publisher.insert(1);
+      Nodes.awaitTrue(subscriber, "SELECT count(*) = 1 FROM rows");
+      assertThat(publisher.query("SELECT pid " + streaming)).isEqualTo(sender);
+    }
   }
 
   private static void aConsumerGetsNoUnconfirmedRow(TestNode publisher, TestNode subscriber)
@@ -171,6 +189,13 @@ class S9OutsideCommitsTest {
         assertThatThrownBy(result::get).hasMessageContaining("canceling statement");
         client.rollback();
       }
+      PGConnection driver = client.unwrap(PGConnection.class);
+      String copy = "COPY (" + changes + ") TO STDOUT";
+      Future<?> copied =
+          Nodes.startWaiting(node, () -> driver.getCopyAPI().copyOut(copy, Writer.nullWriter()));
+      driver.cancelQuery();
+      assertThatThrownBy(copied::get).hasMessageContaining("canceling statement");
+      client.rollback();
       Future<?> number =
           Nodes.startWaiting(
               node, () -> client.createStatement().execute("SELECT nextval('numbers')"));
