@@ -38,10 +38,10 @@ public record Lineage(TimelineId timeline, List<WalPosition> forks) {
   }
 
   /**
-   * A range of WAL of one timeline that one replication connection can read.
+   * A range of WAL that one replication connection can read. It may contain forks.
    *
    * @param source the timeline whose segment files hold the range
-   * @param until the end of the range, or empty if it is on the newest timeline
+   * @param until the end of the range, or empty if the source is the newest timeline
    */
   public record Stretch(Lsn from, TimelineId source, Optional<Lsn> until) {
     public boolean continuesAt(Lsn lsn) {
@@ -54,12 +54,15 @@ public record Lineage(TimelineId timeline, List<WalPosition> forks) {
    * timeline in it, as in recovery, because a promotion may rename the older file to .partial.
    */
   public Stretch stretchFrom(Lsn from, long segmentBytes) {
-    Optional<Lsn> fork =
-        forks.stream().map(WalPosition::lsn).filter(lsn -> !from.isAtLeast(lsn)).findFirst();
-    Optional<Lsn> forkSegment =
-        fork.map(lsn -> lsn.roundDown(segmentBytes)).filter(lsn -> !from.isAtLeast(lsn));
     Lsn lastOfSegment = new Lsn(from.value() | (segmentBytes - 1));
-    return new Stretch(from, at(lastOfSegment).timeline(), forkSegment.or(() -> fork));
+    return new Stretch(
+        from,
+        at(lastOfSegment).timeline(),
+        forkAfter(lastOfSegment).map(fork -> fork.roundDown(segmentBytes)));
+  }
+
+  public Optional<Lsn> forkAfter(Lsn lsn) {
+    return forks.stream().map(WalPosition::lsn).filter(fork -> !lsn.isAtLeast(fork)).findFirst();
   }
 
   public boolean contains(WalPosition end) {

@@ -45,7 +45,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestMethodOrder(MethodOrderer.MethodName.class)
 class DefaultSpeedTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
-  private static final int FAULTS = 7;
+
+  /** One role change varies by about 0.2 s, which is more than the limit. */
+  private static final int FAULTS = 15;
 
   /** One comparison varies by about 10%, so the median of this many varies by about 1%. */
   private static final int LOADS = 101;

@@ -135,7 +135,7 @@ final class RelayConnection {
       }
       Lineage.Stretch stretch = lineage.stretchFrom(next.lsn(), segmentBytes);
       try (SqlSession session = session()) {
-        next = lineage.at(sendStretch(new WalStream(session, stretch), target, next));
+        next = sendStretch(new WalStream(session, stretch), target, next);
       }
     }
   }
@@ -271,7 +271,7 @@ final class RelayConnection {
         && (hasFormerKey || !passwords.equals(server.settings().secrets()));
   }
 
-  private Lsn sendStretch(WalStream stream, Target target, WalPosition from)
+  private WalPosition sendStretch(WalStream stream, Target target, WalPosition from)
       throws JobFailed, IOException {
     Progress progress = new Progress(from, continuesAt(stream, from));
     if (progress.continues()) {
@@ -280,7 +280,7 @@ final class RelayConnection {
     while (progress.continues()) {
       progress = sendAndConfirm(stream, target, progress.flushed());
     }
-    return progress.flushed().lsn();
+    return progress.flushed();
   }
 
   private Progress sendAndConfirm(WalStream stream, Target target, WalPosition from)
@@ -320,7 +320,7 @@ final class RelayConnection {
   /** Joins the WAL sender's messages, because encrypting and storing a frame has a fixed cost. */
   private WalPosition sendBatch(WalStream stream, WalCipher cipher, WalPosition from)
       throws JobFailed, IOException {
-    WalPosition sent = from;
+    WalPosition sent = beginFrame(from.lsn());
     ByteBuffer wal = stream.next();
     if (relay.isUnneeded() && !stream.isBehind() && wal.hasRemaining()) {
       Waits.pause(GATHERING);
@@ -342,9 +342,15 @@ final class RelayConnection {
 
   private WalPosition sendFrame(WalCipher cipher, WalPosition start) throws IOException {
     Frame frame = cipher.encrypt(start, unsent.flip());
-    unsent.clear();
     store.append(frame);
-    return frame.end();
+    return beginFrame(frame.end().lsn());
+  }
+
+  /** A frame belongs to one timeline, so it ends at the next fork. */
+  private WalPosition beginFrame(Lsn start) {
+    long room = lineage.forkAfter(start).map(fork -> fork.bytesSince(start)).orElse(Long.MAX_VALUE);
+    unsent.clear().limit(Math.clamp(room, 0, unsent.capacity()));
+    return lineage.at(start);
   }
 
   private Flush beginFlush(long bytes) throws IOException {

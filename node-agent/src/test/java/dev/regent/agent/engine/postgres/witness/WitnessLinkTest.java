@@ -43,6 +43,9 @@ class WitnessLinkTest {
   @Test
   void theRelayConfirmsCommitsInASessionFromBeforeThePromotion() throws Exception {
     TestNode a = given.a;
+    // The store lacks the end of the old timeline, as after every switchover.
+    a.engine.relay(Optional.empty());
+    a.insert(0);
     given.losePrimary();
     a.must(new Job.Start());
     a.engine.relay(Optional.of(given.order(Optional.empty())));
