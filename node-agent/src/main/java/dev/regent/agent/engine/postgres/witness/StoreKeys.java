@@ -8,6 +8,7 @@ import dev.regent.agent.engine.witness.store.Contents;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.witness.StoreId;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.HashMap;
 import java.util.List;
@@ -37,12 +38,13 @@ final class StoreKeys {
     return new WalCipher(master(server.settings().secrets().superuser()), store);
   }
 
-  /** Derives the key and loads the ciphers in advance, if this node has a data directory. */
+  /** Derives the key and loads the ciphers' code in advance, if this node has a data directory. */
   void prepare() throws IOException {
     String password = server.settings().secrets().superuser();
     if (!isDerived(password)
         && ControlFile.systemIdOf(server.files(), server.layout().data()).isPresent()) {
-      current(new StoreId(0)).prepareFor(WalPosition.NONE);
+      WalCipher cipher = current(new StoreId(0));
+      cipher.decrypt(cipher.encrypt(WalPosition.NONE, ByteBuffer.allocate(1)));
     }
   }
 
