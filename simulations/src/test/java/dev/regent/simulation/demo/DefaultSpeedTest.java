@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -28,11 +29,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares the default, protection mode with WAL on the witness, with availability mode without it.
@@ -129,9 +129,23 @@ class DefaultSpeedTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"switchover", "postmaster-killed", "node-killed"})
-  void aRoleChangeTakesAtMostATenthOfASecondLonger(String fault) {
+  @Test
+  void aCrashTakesAtMostATenthOfASecondLonger() {
+    compare("postmaster-killed");
+  }
+
+  @Test
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  void aLostMachineTakesAtMostATenthOfASecondLonger() {
+    compare("node-killed");
+  }
+
+  @Test
+  void aSwitchoverTakesAtMostATenthOfASecondLonger() {
+    compare("switchover");
+  }
+
+  private void compare(String fault) {
     List<Double> with = new ArrayList<>();
     List<Double> without = new ArrayList<>();
     for (int run = 0; run < FAULTS; run++) {
