@@ -130,18 +130,24 @@ public final class SqlSession implements AutoCloseable {
     return rows.getFirst();
   }
 
-  /**
-   * Returns the only row of a frequently repeated query. The query is prepared, so that the server
-   * plans it only once.
-   */
+  /** Returns the only row of a frequently repeated query. */
   public List<String> preparedRow(Sql sql) throws JobFailed {
+    return row("EXECUTE ?", prepare(sql));
+  }
+
+  public List<List<String>> preparedRows(Sql sql) throws JobFailed {
+    return rows("EXECUTE ?", prepare(sql));
+  }
+
+  /** Returns the name of a query's prepared statement, which the server plans only once. */
+  private Sql prepare(Sql sql) throws JobFailed {
     Sql name = prepared.get(sql.text());
     if (name == null) {
       name = Sql.identifier("regent_" + prepared.size());
       run("PREPARE ? AS ?", name, sql);
       prepared.put(sql.text(), name);
     }
-    return row("EXECUTE ?", name);
+    return name;
   }
 
   /** Returns a value that cannot change while the server runs, and asks for it only once. */

@@ -283,12 +283,13 @@ final class Relay implements AutoCloseable {
   private void readPositions(SqlSession session) throws JobFailed {
     WitnessOrder current = order;
     List<List<String>> rows =
-        session.rows(
-            "SELECT pg_current_wal_flush_lsn(), application_name, flush_lsn FROM (SELECT) one"
-                + " LEFT JOIN pg_stat_replication ON application_name = ANY (?) AND "
-                + "flush_lsn IS NOT NULL AND ?",
-            Sql.array(current.keptFor()),
-            NodeSenders.IS_NODE);
+        session.preparedRows(
+            Sql.of(
+                "SELECT pg_current_wal_flush_lsn(), application_name, flush_lsn FROM (SELECT) one"
+                    + " LEFT JOIN pg_stat_replication ON application_name = ANY (?) AND "
+                    + "flush_lsn IS NOT NULL AND ?",
+                Sql.array(current.keptFor()),
+                NodeSenders.IS_NODE));
     Map<NodeId, Lsn> flushed =
         rows.stream()
             .filter(row -> !row.get(1).isEmpty())
