@@ -24,31 +24,31 @@ class CommitLibrarySpeedTest {
   /** One comparison varies by about 8%, so the median of this many varies by about 1%. */
   private static final int PAIRS = Integer.getInteger("regent.runs", 101);
 
+  private static final int TURNS = 6;
   private static final int TRANSACTIONS = 5000;
 
   private static final String COMMITS =
       "DO $$ BEGIN FOR i IN 1..%d LOOP INSERT INTO fed VALUES (i); COMMIT; END LOOP; END $$"
           .formatted(TRANSACTIONS);
 
-  private final TestCluster with = new TestCluster(Programs.chosen(), "logical", List.of("a", "b"));
-  private final TestCluster without =
+  private final TestCluster one = new TestCluster(Programs.chosen(), "logical", List.of("a", "b"));
+  private final TestCluster other =
       new TestCluster(Programs.chosen(), "logical", List.of("a", "b"));
-  private final TestNode loaded;
-  private final TestNode plain;
+  private final List<TestNode> primaries = List.of(create(one), create(other));
+  private int timeline = 2;
 
   private interface Rate {
     double of(TestNode node) throws Exception;
   }
 
   CommitLibrarySpeedTest() throws Exception {
-    loaded = start(with, true);
-    plain = start(without, false);
+    restartWithLibraryIn(one);
   }
 
   @AfterEach
   void stop() throws Exception {
-    with.close();
-    without.close();
+    one.close();
+    other.close();
   }
 
   @Test
@@ -58,7 +58,7 @@ class CommitLibrarySpeedTest {
 
   @Test
   void aLogicalConsumerLosesAtMostThreePercent() throws Exception {
-    for (TestNode node : List.of(loaded, plain)) {
+    for (TestNode node : primaries) {
       node.query("SELECT pg_create_logical_replication_slot('start', 'test_decoding')");
       Nodes.execute(node, "SET synchronous_commit = off", COMMITS, COMMITS, COMMITS, COMMITS);
       node.insert(1);
@@ -71,7 +71,7 @@ class CommitLibrarySpeedTest {
     try (TestCluster source = new TestCluster(Programs.chosen(), "logical", List.of("p"))) {
       TestNode publisher = source.get(0);
       publisher.becomeFirstPrimary();
-      for (TestNode node : List.of(loaded, plain)) {
+      for (TestNode node : primaries) {
         String database = name(node);
         Nodes.execute(
             publisher,
@@ -92,10 +92,21 @@ class CommitLibrarySpeedTest {
     }
   }
 
-  /** The order is symmetric, so a machine that gets slower or faster favors neither side. */
+  /**
+   * The order is symmetric, so a machine that gets slower or faster favors neither side. The
+   * library also changes sides, because two equal servers can differ by a few percent while they
+   * run.
+   */
   private double compare(String name, Rate rate) throws Exception {
     List<Double> ratios = new ArrayList<>();
+    int turn = Math.ceilDiv(PAIRS, TURNS);
     for (int pair = 0; pair < PAIRS; pair++) {
+      int side = pair / turn % 2;
+      TestNode loaded = primaries.get(side);
+      TestNode plain = primaries.get(1 - side);
+      if (pair > 0 && pair % turn == 0) {
+        restartWithLibraryIn(side == 0 ? one : other);
+      }
       double first = rate.of(loaded);
       double middle = rate.of(plain) + rate.of(plain);
       ratios.add((first + rate.of(loaded)) / middle);
@@ -108,7 +119,7 @@ class CommitLibrarySpeedTest {
   }
 
   private String name(TestNode node) {
-    return node.equals(loaded) ? "loaded" : "plain";
+    return "side" + primaries.indexOf(node);
   }
 
   /** Returns the rate at which a subscription applies transactions that a lock has held back. */
@@ -147,21 +158,26 @@ class CommitLibrarySpeedTest {
     return rate;
   }
 
-  private static TestNode start(TestCluster cluster, boolean library) throws Exception {
+  private static TestNode create(TestCluster cluster) throws Exception {
     TestNode a = cluster.get(0);
-    TestNode b = cluster.get(1);
     a.becomeFirstPrimary();
-    Nodes.execute(
-        a,
-        "CREATE TABLE fed (id int)",
-        "ALTER SYSTEM SET autovacuum = off",
-        "ALTER SYSTEM SET regent.protect_commits = " + library);
-    Nodes.restart(a, 3);
-    assertThat(a.query("SHOW shared_preload_libraries").isEmpty()).isNotEqualTo(library);
+    Nodes.execute(a, "CREATE TABLE fed (id int)", "ALTER SYSTEM SET autovacuum = off");
     run(a, "pgbench", "--initialize --scale=4");
-    b.follow(a, Remedy.NONE);
-    a.sync(new SyncRule(1, List.of(b.id)));
     return a;
+  }
+
+  private void restartWithLibraryIn(TestCluster chosen) throws Exception {
+    timeline++;
+    for (TestCluster cluster : List.of(one, other)) {
+      TestNode a = cluster.get(0);
+      TestNode b = cluster.get(1);
+      boolean library = cluster.equals(chosen);
+      Nodes.execute(a, "ALTER SYSTEM SET regent.protect_commits = " + library);
+      Nodes.restart(a, timeline);
+      assertThat(a.query("SHOW shared_preload_libraries").isEmpty()).isNotEqualTo(library);
+      b.follow(a, Remedy.NONE);
+      a.sync(new SyncRule(1, List.of(b.id)));
+    }
   }
 
   private static double throughput(TestNode node) throws Exception {
