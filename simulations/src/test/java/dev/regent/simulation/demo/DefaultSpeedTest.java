@@ -102,7 +102,10 @@ class DefaultSpeedTest {
 
     double throughput() throws IOException {
       String output = pgbench("--no-vacuum --protocol=prepared --client=4 --time=1");
-      return Double.parseDouble(output.replaceFirst("(?s).*tps = ([0-9.]+).*", "$1"));
+      // pgbench prints no rate if a stall of the machine has taken the whole second.
+      return output.contains("actually processed: 0\n")
+          ? 0
+          : Double.parseDouble(output.replaceFirst("(?s).*tps = ([0-9.]+).*", "$1"));
     }
   }
 
@@ -177,7 +180,7 @@ class DefaultSpeedTest {
     List<Double> sorted = values.stream().sorted().toList();
     double median = sorted.get(sorted.size() / 2);
     System.out.printf(
-        "MEASURED %s: %.3f of %s%n", name, median, sorted.stream().map("%.2f"::formatted).toList());
+        "MEASURED %s: %.3f of %s%n", name, median, values.stream().map("%.2f"::formatted).toList());
     return median;
   }
 }
