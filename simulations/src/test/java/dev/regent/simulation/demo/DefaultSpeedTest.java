@@ -102,7 +102,7 @@ class DefaultSpeedTest {
 
     double throughput() throws IOException {
       String output = pgbench("--no-vacuum --protocol=prepared --client=4 --time=1");
-      // pgbench prints no rate if a stall of the machine has taken the whole second.
+      // pgbench prints no rate for a second without any transaction.
       return output.contains("actually processed: 0\n")
           ? 0
           : Double.parseDouble(output.replaceFirst("(?s).*tps = ([0-9.]+).*", "$1"));

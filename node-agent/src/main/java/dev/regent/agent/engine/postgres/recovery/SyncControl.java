@@ -28,9 +28,10 @@ import java.util.Optional;
  * <ol>
  *   <li>A new backend shows the rule.
  *   <li>The commit library shows that the flag is set, or else a CHECKPOINT has completed.
- *   <li>Every streaming WAL sender has sent WAL that was written after the first two steps. It then
- *       applies the new rule, because it reloads its settings before it looks at its standby's
- *       replies. The insert LSN in the job's result is read after this step.
+ *   <li>Every streaming WAL sender that could release a commit has sent WAL that was written after
+ *       the first two steps. It then applies the new rule, because it reloads its settings before
+ *       it looks at its standby's replies. The insert LSN in the job's result is read after this
+ *       step.
  * </ol>
  *
  * <p>A weaker rule needs no proof, and must take effect quickly, because commits are waiting. If it

@@ -94,7 +94,7 @@ class CommitLibrarySpeedTest {
 
   /**
    * The order is symmetric, so a machine that gets slower or faster favors neither side. The
-   * library also changes sides, because two equal servers can differ by a few percent while they
+   * library also changes sides, because two equal servers may differ by a few percent while they
    * run.
    */
   private double compare(String name, Rate rate) throws Exception {
