@@ -89,13 +89,17 @@ class CanceledCommitsTest extends Deployment {
     hosts.run(A, "regent restart");
     assertThat(query(awaitRedundant(), "SHOW shared_preload_libraries")).isEmpty();
 
+    // A two-phase commit needs most of the lease, so one partition may end before it does.
     Set<String> clients = new TreeSet<>();
-    for (int round = 0; round < 2; round++) {
+    for (int round = 0; round < 2 || (round < 8 && clients.size() < 7); round++) {
       clients.addAll(lostInOnePartition().keySet());
     }
 
     assertThat(clients).hasSize(7);
-    hosts.awaitOutput(A, "regent status", "clients may have seen.*LOST.txt");
+    assertThat(
+            hosts.run(
+                other(awaitRedundant()), "cat $(ls -t %s*/LOST.txt | head -1)".formatted(DATA)))
+        .contains("COMMIT");
   }
 
   /** Returns the lost rows of each client that has any. */

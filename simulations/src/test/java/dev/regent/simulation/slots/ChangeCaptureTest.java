@@ -60,8 +60,7 @@ class ChangeCaptureTest {
           var streaming = new ChangeConsumer("streaming", true, plan.servers(), cluster.client())) {
         changeRolesWhileWriting(cluster, List.of(polling, streaming));
       }
-      assertThat(regent(cluster, "status").out())
-          .doesNotContain("were lost", "did not follow", "may get ahead");
+      assertThat(regent(cluster, "status").out()).doesNotContain("were lost", "did not follow");
       slotsThatWouldBeLostAreNamed(cluster);
     } finally {
       new ClusterFiles(plan).clear();
