@@ -38,7 +38,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * Compares the default, protection mode with WAL on the witness, with availability mode without it.
  * The two clusters take turns, because the speed of a shared machine drifts.
  */
-@Tag("benchmark")
+@Tag("default-speed")
 @Isolated
 @ExtendWith(ArchivedClasses.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

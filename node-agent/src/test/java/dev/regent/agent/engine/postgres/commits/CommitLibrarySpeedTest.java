@@ -182,7 +182,10 @@ class CommitLibrarySpeedTest {
 
   private static double throughput(TestNode node) throws Exception {
     String output = run(node, "pgbench", "--no-vacuum --protocol=prepared --client=4 --time=1");
-    return Double.parseDouble(output.replaceFirst("(?s).*tps = ([0-9.]+).*", "$1"));
+    // pgbench prints no rate for a second without any transaction.
+    return output.contains("actually processed: 0\n")
+        ? 0
+        : Double.parseDouble(output.replaceFirst("(?s).*tps = ([0-9.]+).*", "$1"));
   }
 
   private static String run(TestNode node, String program, String options) throws Exception {
