@@ -49,8 +49,8 @@ class DefaultSpeedTest {
   /** One role change varies by about 0.2 s, which is more than the limit. */
   private static final int FAULTS = 15;
 
-  /** One comparison varies by about 10%, so the median of this many varies by about 1%. */
-  private static final int LOADS = 101;
+  /** One comparison varies by about 13%, so the median of this many varies by about 1%. */
+  private static final int LOADS = 301;
 
   private Side installed;
   private Side availability;
@@ -160,6 +160,7 @@ class DefaultSpeedTest {
   }
 
   @Test
+  @Timeout(value = 40, unit = TimeUnit.MINUTES)
   void pgbenchKeepsItsThroughput() throws IOException {
     for (Side side : List.of(installed, availability)) {
       RedundancyWatch.awaitCalm(side.cluster(), LIMIT);
