@@ -95,9 +95,9 @@ class ContainerMigrationTest extends ContainerDeployment {
       hosts.awaitOutput(node, "podman logs pg", "monitoring");
     }
     keepalived.startAsking();
+    configure(VIP_SETTING, CONTAINER_SETTINGS.formatted(999) + SOCKET_SETTING);
     faults = closeLater(new FaultRunner(cluster));
     TimescaleJobs.createHypertable(faults);
-    configure(VIP_SETTING, CONTAINER_SETTINGS.formatted(999) + SOCKET_SETTING);
   }
 
   @Override

@@ -76,9 +76,9 @@ class OpenGaussMigrationTest extends Deployment {
     hosts.run(B, GS_CTL.formatted("build"));
     // keepalived's checker would need IPVS in the kernel.
     keepalived.start("--vrrp");
-    faults = closeLater(new FaultRunner(cluster));
     originalPostmaster = postmaster(A);
     configure(VIP_SETTING, "engine = opengauss");
+    faults = closeLater(new FaultRunner(cluster));
   }
 
   @Override
