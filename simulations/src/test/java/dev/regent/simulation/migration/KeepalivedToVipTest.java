@@ -29,4 +29,10 @@ class KeepalivedToVipTest extends PromotingKeepalived {
     Await.pass(LIFETIME);
     assertThat(hasVip(A)).isTrue();
   }
+
+  @Test
+  @Order(41)
+  void theReleaseHasRemovedTheAddress() {
+    assertThat(dataNodes).noneMatch(this::hasVip);
+  }
 }

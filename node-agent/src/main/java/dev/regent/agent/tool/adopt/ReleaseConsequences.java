@@ -3,6 +3,7 @@ package dev.regent.agent.tool.adopt;
 import dev.regent.agent.daemon.LocalServer;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.config.settings.VipSettings;
 import dev.regent.config.settings.local.LocalSettings;
 import dev.regent.controller.journal.JournalRefused;
 import dev.regent.controller.journal.StoredReplica;
@@ -49,6 +50,11 @@ record ReleaseConsequences(DatabaseSettings database, Optional<DatabaseState> st
         .orElse(SyncRule.NONE);
   }
 
+  /** Returns the VIP, unless it still belongs to the manager that Regent was to replace. */
+  Optional<VipSettings> vip() {
+    return state.flatMap(DatabaseState::lastPromoted).flatMap(_ -> database.vip());
+  }
+
   List<String> sentences() {
     return Stream.of(
             Optional.of("Automatic failover ends, and a canceled commit is no longer held back."),
@@ -57,8 +63,7 @@ record ReleaseConsequences(DatabaseSettings database, Optional<DatabaseState> st
                     ? "Replication stays synchronous, but no witness stands in:"
                         + " commits wait while the standby is away."
                     : "Replication is asynchronous, unless you set synchronous_standby_names."),
-            database
-                .vip()
+            vip()
                 .map(vip ->
                     "The VIP %s is removed; clients must use the primary's own address."
                         .formatted(vip.text())),

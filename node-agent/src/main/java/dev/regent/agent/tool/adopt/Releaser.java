@@ -9,8 +9,10 @@ import dev.regent.agent.engine.postgres.job.Waits;
 import dev.regent.agent.engine.postgres.layout.PostgresSettings;
 import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.guard.client.GuardLauncher;
+import dev.regent.agent.linux.address.VirtualAddress;
 import dev.regent.agent.linux.process.Commands;
 import dev.regent.agent.service.pooler.PoolerService;
+import dev.regent.config.settings.VipSettings;
 import dev.regent.config.settings.local.EngineKind;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +20,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Releases a server on this machine from Regent, as an unmanaged primary or standby.
@@ -26,6 +30,8 @@ import java.util.Optional;
  * no other node becomes the primary meanwhile. An interrupted release can be repeated.
  */
 public final class Releaser {
+  private static final Logger LOG = LoggerFactory.getLogger(Releaser.class);
+
   private final LocalServer local;
   private final PostgresSettings settings;
   private final GuardFiles guard;
@@ -92,9 +98,27 @@ public final class Releaser {
           case POSTGRESQL -> releasePostgres();
           case OPENGAUSS -> releaseGauss();
         };
+    Optional<VipSettings> vip = consequences.vip();
+    if (vip.isPresent()) {
+      remove(vip.get());
+    }
     Files.deleteIfExists(guard.session());
     guard.storePaused(false);
     return starter;
+  }
+
+  /** A pause leaves the address without a lifetime, so nothing else would remove it. */
+  private static void remove(VipSettings vip) throws IOException {
+    for (String address : vip.addresses()) {
+      Optional<String> problem =
+          new VirtualAddress(address, vip.device())
+              .remove(
+                  why -> LOG.warn("The connections to the VIP were not reset: {}", why),
+                  Thread::startVirtualThread);
+      if (problem.isPresent()) {
+        throw new IOException(problem.get() + "; remove it with ip address del");
+      }
+    }
   }
 
   private String releaseGauss() throws IOException {
